@@ -117,7 +117,7 @@ final class Heartbeat {
 
     /** Whether the peer is silent, or will be within a moment unless it answers. */
     boolean isMissing(long nowMs) {
-        return timeouts.silenceMs() > 0 && state.isMissing(nowMs, timeouts.silenceMs());
+        return silent || (timeouts.silenceMs() > 0 && state.isMissing(nowMs, timeouts.silenceMs()));
     }
 
     /** This process itself was paused, so all answers get the whole time again. */

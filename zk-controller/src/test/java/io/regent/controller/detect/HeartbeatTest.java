@@ -3,6 +3,7 @@ package io.regent.controller.detect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.loop.PeerWatch.Dead;
 import io.regent.controller.loop.PeerWatch.Report;
@@ -19,6 +20,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -205,12 +207,15 @@ class HeartbeatTest {
         }
     }
 
-    /** Its own network has failed. */
+    /** Its own network has failed. A pause of its own gives the peers more time, which must not make them seem few. */
     @Test
     void aNodeThatGetsNoAnswersFromMostPeersReportsNoneSilent() throws Exception {
         watch("PLAINTEXT", new HeartbeatTimeouts(0, TIMEOUT_MS));
         respond(acceptHeartbeat());
         assertThat(reports.poll(3 * TIMEOUT_MS, TimeUnit.MILLISECONDS)).isNull();
+
+        watch.executeOnNetworkThread(() -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(TIMEOUT_MS)));
+        assertThat(reports.poll(2 * TIMEOUT_MS, TimeUnit.MILLISECONDS)).isNull();
     }
 
     @Test

@@ -14,9 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The drill command: no acknowledged record is lost, whichever broker is killed and however its death is detected. */
 @Timeout(ItCluster.TEST_LIMIT_S)
@@ -45,6 +48,28 @@ class DrillIT {
         Matcher longestGap = LONGEST_GAP.matcher(Files.readString(json));
         assertThat(longestGap.find()).isTrue();
         assertThat(Double.parseDouble(longestGap.group(1))).isLessThan(LONG_SESSION_MS / 2.0);
+    }
+
+    /** How soon writes go on depends on the machine, so any time is expected. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "stop",
+                "restart",
+                "hang",
+                "cut",
+                "cut-zookeeper",
+                "session",
+                "znode",
+                "zookeeper",
+                "reassign",
+                "disk"
+            })
+    void theClusterHealsFromEachFaultAndLosesNothing(String fault) throws Exception {
+        String report = PeerProcess.regent("drill", "--fault", fault, "--pause=1", "--expect=60000");
+
+        assertThat(report).contains("Nothing acknowledged was lost.").containsPattern("duplicated\\s+0");
     }
 
     @Test

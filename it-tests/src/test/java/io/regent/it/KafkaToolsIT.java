@@ -5,6 +5,7 @@ import static io.regent.it.KafkaTool.CONFIGS;
 import static io.regent.it.KafkaTool.ELECTION;
 import static io.regent.it.KafkaTool.GROUPS;
 import static io.regent.it.KafkaTool.TOPICS;
+import static io.regent.it.KafkaTool.TRANSACTIONS;
 import static io.regent.it.KafkaTool.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,6 +74,43 @@ class KafkaToolsIT {
                 .containsPattern("grouped-group +grouped +0 +0 +([1-9]\\d*) +\\1 ");
         assertThat(GROUPS.on(cluster, "--delete", "--group", "grouped-group")).contains("successful");
         assertThat(GROUPS.on(cluster, "--list")).doesNotContain("grouped-group");
+    }
+
+    @Test
+    void anOpenTransactionIsListedDescribedAndAborted() throws Exception {
+        cluster.create(new NewTopic("open", 1, (short) 3));
+        try (var producer = new KafkaProducer<>(
+                Map.of(
+                        "bootstrap.servers",
+                        cluster.bootstrap(),
+                        "transactional.id",
+                        "left-open",
+                        "transaction.timeout.ms",
+                        "600000"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("open", "never committed")).get();
+
+            assertThat(TRANSACTIONS.on(cluster, "list")).containsPattern("left-open.*Ongoing");
+            assertThat(TRANSACTIONS.on(cluster, "list", "--duration-filter", "3600000"))
+                    .doesNotContain("left-open");
+            assertThat(TRANSACTIONS.on(cluster, "describe", "--transactional-id", "left-open"))
+                    .containsPattern("left-open.*Ongoing.*600000.*open-0");
+            String[] producers = {"describe-producers", "--topic", "open", "--partition", "0"};
+            assertThat(TRANSACTIONS.on(cluster, producers).strip())
+                    .as("the transaction's first offset")
+                    .endsWith("0");
+            assertThat(HangingTransactions.find(cluster, "--topic", "open"))
+                    .as("its coordinator knows it")
+                    .isEmpty();
+
+            TRANSACTIONS.on(cluster, "abort", "--topic", "open", "--partition", "0", "--start-offset", "0");
+
+            assertThat(TRANSACTIONS.on(cluster, producers).strip()).endsWith("None");
+            assertThat(CommittedRecords.of(cluster.bootstrap(), "open")).isEmpty();
+        }
     }
 
     @Test

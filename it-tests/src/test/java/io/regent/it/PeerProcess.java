@@ -54,9 +54,12 @@ final class PeerProcess {
 
     /** As {@link #java}, but returns at once: the caller reads the output and ends the process. */
     static Process start(String peer, String mainClass, String... arguments) throws IOException {
-        return new ProcessBuilder(command(peerOptions(peer, mainClass), arguments))
-                .redirectErrorStream(true)
-                .start();
+        return builder(peer, mainClass, arguments).start();
+    }
+
+    /** What {@link #start} starts. */
+    static ProcessBuilder builder(String peer, String mainClass, String... arguments) {
+        return new ProcessBuilder(command(peerOptions(peer, mainClass), arguments)).redirectErrorStream(true);
     }
 
     private static List<String> peerOptions(String peer, String mainClass) {

@@ -31,7 +31,8 @@ class ZooKeeperEnsembleIT {
     private static final int SESSION_TIMEOUT_MS = 8_000;
 
     /** ZooKeeper's client gives up a session after 4/3 of its timeout. */
-    private static final Duration OUTAGE = Duration.ofMillis(SESSION_TIMEOUT_MS * 3 / 2);
+    private static final Duration OUTAGE =
+            Duration.ofMillis(Integer.getInteger("outage.ms", SESSION_TIMEOUT_MS * 3 / 2));
 
     private static ZooKeeperEnsemble ensemble;
     private static ItCluster cluster;

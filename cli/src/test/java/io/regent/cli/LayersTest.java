@@ -20,6 +20,7 @@ class LayersTest {
                         "io.regent.cli.drill.fault",
                         "io.regent.cli.drill",
                         "io.regent.cli.bench",
+                        "io.regent.cli.traffic",
                         "io.regent.cli.compare",
                         "io.regent.cli.warmup",
                         "io.regent.cli")

@@ -2,6 +2,7 @@ package io.regent.cli.compare;
 
 import io.regent.cli.bench.ControllerCommand;
 import io.regent.cli.drill.FailoverCommand;
+import io.regent.cli.traffic.TrafficCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -11,7 +12,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare",
         description = "Measure Regent and Apache Kafka side by side on this machine.",
-        subcommands = {CompareStartCommand.class, FailoverCommand.class, ControllerCommand.class})
+        subcommands = {CompareStartCommand.class, FailoverCommand.class, ControllerCommand.class, TrafficCommand.class})
 public final class CompareCommand implements Runnable {
     @Spec
     private CommandSpec spec;

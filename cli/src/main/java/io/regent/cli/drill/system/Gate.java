@@ -7,9 +7,13 @@ final class Gate {
     private volatile CountDownLatch opened = new CountDownLatch(0);
 
     synchronized void shut() {
-        if (opened.getCount() == 0) {
+        if (!isShut()) {
             opened = new CountDownLatch(1);
         }
+    }
+
+    boolean isShut() {
+        return opened.getCount() > 0;
     }
 
     void open() {

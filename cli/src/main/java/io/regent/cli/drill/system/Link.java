@@ -1,5 +1,6 @@
 package io.regent.cli.drill.system;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.cli.common.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,8 +10,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -27,14 +30,18 @@ final class Link implements AutoCloseable {
     /** Connections that the system accepts before this proxy does. */
     private static final int BACKLOG = 8;
 
-    /** The queue takes one more than the backlog, and this proxy has taken one from it. The last one waits in vain. */
-    private static final int FILLERS = BACKLOG + 3;
+    /** The queue takes one more than the backlog. The last one waits in vain. */
+    private static final int FILLERS = BACKLOG + 2;
+
+    /** How long a cut waits for this proxy to stop accepting, which takes it one turn on a core. */
+    private static final long HOLD_TIMEOUT_S = 5;
 
     private static final long SERVER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final InetSocketAddress address;
     private final InetSocketAddress server;
     private final Gate gate = new Gate();
+    private final Semaphore held = new Semaphore(0);
     private final List<SocketChannel> fillers = new ArrayList<>();
     private volatile boolean closed;
     private volatile ServerSocket listening;
@@ -54,18 +61,29 @@ final class Link implements AutoCloseable {
     }
 
     synchronized void cut() {
+        held.drainPermits();
         gate.shut();
         try {
+            // This proxy accepts one more connection. Were that later, it would make room in the queue.
+            addFiller();
+            ServerSocket socket = listening;
+            if (socket != null && !socket.isClosed()) {
+                var unused = Uninterruptibles.tryAcquireUninterruptibly(held, Duration.ofSeconds(HOLD_TIMEOUT_S));
+            }
             // The system drops requests for new connections while the queue of accepted ones is full.
             for (int filler = 0; filler < FILLERS; filler++) {
-                SocketChannel channel = SocketChannel.open();
-                fillers.add(channel);
-                channel.configureBlocking(false);
-                var unused = channel.connect(address);
+                addFiller();
             }
         } catch (IOException e) {
             throw new CommandFailure("cannot cut the connections to port " + port() + ": " + e.getMessage(), e);
         }
+    }
+
+    private void addFiller() throws IOException {
+        SocketChannel channel = SocketChannel.open();
+        fillers.add(channel);
+        channel.configureBlocking(false);
+        var unused = channel.connect(address);
     }
 
     synchronized void mend() {
@@ -107,7 +125,10 @@ final class Link implements AutoCloseable {
     private void serve(ServerSocket socket) throws IOException, InterruptedException {
         while (!closed) {
             Socket client = socket.accept();
-            gate.pass();
+            if (gate.isShut()) {
+                held.release();
+                gate.pass();
+            }
             Socket target = new Socket();
             try {
                 target.connect(server);

@@ -96,7 +96,9 @@ final class BrokerLink implements AutoCloseable {
                 LOG.error("Requests to other brokers failed", e);
             }
         }
-        client.close();
+        synchronized (this) {
+            client.close();
+        }
         metrics.close();
         unsent.forEach(outgoing -> outgoing.answer.completeExceptionally(closedError()));
         failAll();
@@ -161,8 +163,11 @@ final class BrokerLink implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         synchronized (this) {
-            client.wakeup();
-            closed = true;
+            if (!closed) {
+                // In this order, or the thread may wake up, find nothing to do and wait again.
+                closed = true;
+                client.wakeup();
+            }
         }
         thread.join(CLOSE_PATIENCE_MS);
     }

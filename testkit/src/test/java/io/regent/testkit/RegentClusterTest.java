@@ -103,6 +103,22 @@ class RegentClusterTest {
     }
 
     @Test
+    void aSingleBrokerCommitsTransactions() throws Exception {
+        try (RegentCluster cluster = RegentCluster.builder().brokers(1).start();
+                var producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", cluster.bootstrapServers(), "transactional.id", "alone"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            var written = producer.send(new ProducerRecord<>(TOPIC, "value"));
+            producer.commitTransaction();
+
+            assertThat(written.get().offset()).isZero();
+        }
+    }
+
+    @Test
     void whatABrokerCannotDoNowIsAClearError() {
         try (RegentCluster cluster = RegentCluster.builder().brokers(2).start()) {
             for (int unknown : List.of(0, 3)) {
@@ -162,6 +178,8 @@ class RegentClusterTest {
 
     @Test
     void nothingIsLeftOfAClosedCluster() throws Exception {
+        // Kafka's classes register two beans once for the whole JVM.
+        RegentCluster.builder().brokers(1).start().close();
         Set<Path> files = files();
         Set<ObjectName> beans = beans();
 

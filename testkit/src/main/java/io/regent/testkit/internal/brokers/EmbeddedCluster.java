@@ -84,14 +84,27 @@ public final class EmbeddedCluster implements RunningCluster {
     private Map<String, String> properties(ClusterPlan plan, int id, int port) {
         String replicas = Integer.toString(Math.min(plan.brokers(), MAX_REPLICAS));
         Map<String, String> properties = new HashMap<>(Map.of(
-                "default.replication.factor", replicas,
-                "offsets.topic.replication.factor", replicas,
-                "offsets.topic.num.partitions", "3",
-                "group.initial.rebalance.delay.ms", "0",
-                "zookeeper.session.timeout.ms", "6000",
-                "log.cleaner.dedupe.buffer.size", "2097152",
+                "default.replication.factor",
+                replicas,
+                "offsets.topic.replication.factor",
+                replicas,
+                "offsets.topic.num.partitions",
+                "3",
+                "transaction.state.log.replication.factor",
+                replicas,
+                "transaction.state.log.min.isr",
+                "1",
+                "transaction.state.log.num.partitions",
+                "3",
+                "group.initial.rebalance.delay.ms",
+                "0",
+                "zookeeper.session.timeout.ms",
+                "6000",
+                "log.cleaner.dedupe.buffer.size",
+                "2097152",
                 // Brokers stop only with the whole cluster, when there is nobody to lead in their place.
-                "controlled.shutdown.enable", "false"));
+                "controlled.shutdown.enable",
+                "false"));
         properties.putAll(plan.properties());
         properties.put("broker.id", Integer.toString(id));
         properties.put("listeners", "PLAINTEXT://127.0.0.1:" + port);

@@ -27,6 +27,7 @@
     <module>cli</module>
     <module>dist</module>
     <module>it-tests/peers/kafka-3.9</module>
+    <module>it-tests/peers/streams-3.9</module>
     <module>it-tests/peers/kafka-3.0</module>
     <module>it-tests/peers/clients-4</module>
     <module>it-tests</module>
@@ -62,7 +63,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.102.0</palantir.version>
     <!-- A hung test must end. What is set up for a whole class may first have the classes of all nodes archived. -->
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dregent.no.warm.up=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
     <!-- Tests tagged so take minutes each and have a command of their own: mvn verify -Plong -->
     <test.excluded>long</test.excluded>
   </properties>
@@ -311,7 +312,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- Tests that talk to ZooKeeper mostly wait for it. -->
-            <forkCount>2</forkCount>
+            <forkCount>4</forkCount>
             <!-- Only inside a longer text does the plugin replace the number of the fork. -->
             <argLine>${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>

@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Regent :: peers :: kafka-3.9</name>
-  <description>Apache Kafka 3.9: its broker, its command-line tools and Kafka Streams</description>
+  <description>Apache Kafka 3.9: its broker and its command-line tools</description>
 
   <dependencies>
     <dependency>
@@ -19,18 +19,6 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
       <version>3.9.2</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-streams</artifactId>
-      <version>3.9.2</version>
-    </dependency>
-    <!-- StreamsEosTest, by which Kafka tests exactly once. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-streams</artifactId>
-      <version>3.9.2</version>
-      <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

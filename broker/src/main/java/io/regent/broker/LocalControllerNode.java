@@ -42,7 +42,7 @@ import org.apache.kafka.server.common.MetadataVersion;
  * <p>Thread-safe; no call blocks.
  */
 final class LocalControllerNode implements LocalController, AutoCloseable {
-    /** A system property for benchmarks, which show with it what the warm-up gains. */
+    /** A system property for benchmarks, which show with it what the warm-up gains, and for tests. */
     private static final String NO_WARM_UP = "regent.no.warm.up";
 
     private final ControllerNode node;

@@ -22,12 +22,15 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
 /**
- * Writes numbered records to a topic at a steady rate with a default producer (idempotent, acks=all), and records which of them
+ * Writes numbered records to a topic at a steady rate with an idempotent producer and acks=all, and records which of them
  * are acknowledged, while a test kills or pauses nodes.
  */
 final class AckedLoad implements AutoCloseable {
 
     private static final long PACE_NANOS = 2_000_000;
+
+    /** A request for each record would take the cores from the nodes that start meanwhile. */
+    private static final int LINGER_MS = 50;
 
     private final String bootstrap;
     private final String topic;
@@ -44,7 +47,9 @@ final class AckedLoad implements AutoCloseable {
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer());
+                Map.of("bootstrap.servers", bootstrap, "linger.ms", LINGER_MS),
+                new StringSerializer(),
+                new StringSerializer());
         thread.start();
     }
 

@@ -32,9 +32,16 @@ class BounceIT {
 
     @BeforeAll
     static void startCluster() throws Exception {
-        // A paused replica leaves the ISR long before its session ends.
+        // A paused replica leaves the ISR long before its session ends, and its silence does not count.
         cluster = ItCluster.start(
-                BROKERS, Map.of("replica.lag.time.max.ms", "4000", "zookeeper.session.timeout.ms", "30000"));
+                BROKERS,
+                Map.of(
+                        "replica.lag.time.max.ms",
+                        "4000",
+                        "zookeeper.session.timeout.ms",
+                        "30000",
+                        "regent.failure.silence.timeout.ms",
+                        "0"));
     }
 
     @ParameterizedTest

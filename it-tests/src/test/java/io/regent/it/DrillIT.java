@@ -28,6 +28,7 @@ class DrillIT {
     private static final Pattern LONGEST_GAP = Pattern.compile("\"longestGapMs\" : ([0-9.]+)");
     private static final int LONG_SESSION_MS = 40_000;
 
+    @Tag("long")
     @Test
     void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing() throws Exception {
         String report = PeerProcess.regent("drill", "--kills", "3", "--pause", "1");
@@ -35,6 +36,7 @@ class DrillIT {
         assertThat(report).containsPattern("lost\\s+0").containsPattern("duplicated\\s+0");
     }
 
+    @Tag("long")
     @Test
     void aKilledLeaderLosesNothingWhenDeathsAreDetectedByTheSessionOnly() throws Exception {
         killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000));

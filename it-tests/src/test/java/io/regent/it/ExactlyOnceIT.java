@@ -58,12 +58,12 @@ class ExactlyOnceIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"kafka-3.9", "clients-4"})
+    @ValueSource(strings = {"streams-3.9", "clients-4"})
     void kafkaStreamsDeliversEachRecordOnce(String peer) throws Exception {
         for (String topic : List.of("data", "echo", "min", "sum", "repartition", "max", "cnt")) {
             cluster.create(new NewTopic(topic, 3, (short) 3));
         }
-        try (RunningPeer source = streams("source", "kafka-3.9", "run");
+        try (RunningPeer source = streams("source", "streams-3.9", "run");
                 RunningPeer first = streams("first", peer, "process-complex");
                 RunningPeer second = streams("second", peer, "process-complex")) {
             awaitCommit(STREAMS_GROUP);
@@ -81,7 +81,7 @@ class ExactlyOnceIT {
             assertThat(first.output() + second.output()).doesNotContain("EOS-TEST-CLIENT-EXCEPTION");
             assertThat(CommittedRecords.of(cluster.bootstrap(), "cnt")).hasSize(records);
         }
-        try (RunningPeer verifier = streams("verifier", "kafka-3.9", "verify-complex")) {
+        try (RunningPeer verifier = streams("verifier", "streams-3.9", "verify-complex")) {
             assertThat(verifier.awaitEnd()).isZero();
             assertThat(verifier.output()).contains("ALL-RECORDS-DELIVERED");
         }

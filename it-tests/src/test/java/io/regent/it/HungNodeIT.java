@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -76,6 +77,7 @@ class HungNodeIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aHungKafkaControllerIsReplacedByARegentNodeAndComesBackByItself() throws Exception {
         int regent = 1;

@@ -112,18 +112,9 @@ class KafkaUnderRegentIT {
         }
     }
 
-    @Test
-    void everyIsrIsFullAgainAfterAllBrokersAndZooKeeperWereKilledAtOnce() throws Exception {
-        killAllAndStartThemOneAfterTheOther();
-    }
-
     @Tag("long")
     @RepeatedTest(5)
-    void everyIsrIsFullAgainEachTime() throws Exception {
-        killAllAndStartThemOneAfterTheOther();
-    }
-
-    private void killAllAndStartThemOneAfterTheOther() throws Exception {
+    void everyIsrIsFullAgainAfterAllBrokersAndZooKeeperWereKilledAtOnce() throws Exception {
         createTopic();
         try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
             load.awaitMore(200);

@@ -24,6 +24,7 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +102,7 @@ class LeaveForKRaftIT {
                 .doesNotContainAnyElementsOf(producersOf(LIVE));
     }
 
+    @Tag("long")
     @Test
     void forgottenNodesDoNotDisturbTheMigrationAndReturnWithAllRecordsAfterTheWayBack() throws Exception {
         int kafka = 1;

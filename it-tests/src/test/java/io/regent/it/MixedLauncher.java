@@ -19,7 +19,12 @@ import java.util.Map;
 final class MixedLauncher implements NodeLauncher {
 
     /** Enough for a test's data, and quick to start. */
-    private static final List<String> SMALL_JVM = List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private static final List<String> SMALL_JVM = List.of(
+            "-Xmx384m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
 
     private final NodeLauncher regent = new RegentLauncher();
     private final Map<String, NodeLauncher> chosen = new HashMap<>();

@@ -34,7 +34,9 @@ final class NodeArguments {
     static {
         System.setProperty(
                 RegentJvm.OPTIONS,
-                "-Dfile.encoding=UTF-8 --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Xlog:cds*=off");
+                "-Dfile.encoding=UTF-8 --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Xlog:cds*=off"
+                        // No test measures a takeover, and the warm-up takes a second of each start.
+                        + " -Dregent.no.warm.up=true");
         // The JVM archives classes of jars only. An IDE may run the tests on directories of classes.
         if (Main.class
                 .getProtectionDomain()

@@ -26,12 +26,14 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's tools print the same whether Regent or Apache Kafka is the controller of Apache Kafka brokers. */
 @Timeout(ItCluster.TEST_LIMIT_S)
+@Tag("long")
 class SameOutputIT {
 
     private static final int REGENT = 1;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -29,6 +30,9 @@ final class TransactionalLoad implements AutoCloseable {
     private static final int TRANSACTION_TIMEOUT_MS = 10_000;
 
     private static final int ABORT_EACH = 5;
+
+    /** How long a transaction stays open. Without it the load takes all cores. */
+    private static final Duration OPEN = Duration.ofMillis(200);
 
     private final String bootstrap;
     private final String topic;
@@ -83,6 +87,7 @@ final class TransactionalLoad implements AutoCloseable {
         for (int partition = 0; partition < partitions; partition++) {
             var unused = producer.send(new ProducerRecord<>(topic, partition, null, value));
         }
+        LockSupport.parkNanos(OPEN.toNanos());
         if (commit) {
             producer.commitTransaction();
             committed.incrementAndGet();

@@ -10,6 +10,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +29,7 @@ class TransactionsIT {
             "offsets.topic.replication.factor", "3",
             "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
 
+    @Tag("long")
     @Test
     void transactionsGoOnWhileEachKafkaBrokerIsReplacedByRegentAndBack() throws Exception {
         MixedLauncher launcher = new MixedLauncher().kafka("kafka-3.9", 1, 2, 3);
@@ -73,6 +75,7 @@ class TransactionsIT {
     }
 
     /** The outcome is decided and answered, but the leader that needs the marker is away. */
+    @Tag("long")
     @Test
     void whatACoordinatorOfOneKindHasDecidedOneOfTheOtherKindCarriesOut() throws Exception {
         Map<String, String> settings = new HashMap<>(SETTINGS);

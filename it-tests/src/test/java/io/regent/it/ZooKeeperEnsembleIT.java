@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -120,6 +121,7 @@ class ZooKeeperEnsembleIT {
         ensemble.restart(leader);
     }
 
+    @Tag("long")
     @Test
     void aFollowerStandsStill() throws Exception {
         int follower = ensemble.follower();

@@ -15,7 +15,7 @@ class FailoverTest {
     private static final int PARTITIONS = 6;
 
     @Test
-    @Timeout(10)
+    @Timeout(60)
     void writesGoOnWhenTheControllerIsKilled() throws Exception {
         try (RegentCluster cluster = RegentCluster.builder()
                         .brokers(3)

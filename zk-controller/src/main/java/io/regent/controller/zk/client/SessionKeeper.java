@@ -61,7 +61,7 @@ final class SessionKeeper {
         this.handle = new ZooKeeperHandle(thread);
         this.clientLimitMs = settings.sessionTimeoutMs() * 4L / 3;
         this.maxLoginDelayMs = settings.sessionTimeoutMs() * 2L;
-        open(MultiCallClient.NEW_SESSION, MultiCallClient.NO_PASSWORD);
+        open(SessionClient.NEW_SESSION, SessionClient.NO_PASSWORD);
     }
 
     ZooKeeperHandle handle() {
@@ -69,7 +69,7 @@ final class SessionKeeper {
     }
 
     /** Keeps the session no longer. Returns the last client, which the caller has to close; none if none could be made. */
-    Optional<MultiCallClient> release() {
+    Optional<SessionClient> release() {
         released = true;
         return Optional.ofNullable(client).map(last -> last.zooKeeper);
     }
@@ -77,11 +77,11 @@ final class SessionKeeper {
     /** One of the clients, and what is known of it. */
     private final class Client implements Watcher {
         private final long sinceMs = thread.nowMs();
-        private final MultiCallClient zooKeeper;
+        private final SessionClient zooKeeper;
         private boolean wasConnected;
 
         Client(long sessionId, byte[] password) throws IOException {
-            zooKeeper = new MultiCallClient(settings, this, sessionId, password);
+            zooKeeper = new SessionClient(settings, this, sessionId, password);
         }
 
         /** Ignores the events of a client that has been replaced. */
@@ -166,10 +166,10 @@ final class SessionKeeper {
 
     private void replaceClient() {
         if (client == null) {
-            open(MultiCallClient.NEW_SESSION, MultiCallClient.NO_PASSWORD);
+            open(SessionClient.NEW_SESSION, SessionClient.NO_PASSWORD);
             return;
         }
-        MultiCallClient before = client.zooKeeper;
+        SessionClient before = client.zooKeeper;
         Thread.ofPlatform().daemon().name("zookeeper-abandon").start(before::abandonSession);
         open(before.getSessionId(), before.getSessionPasswd());
     }
@@ -178,7 +178,7 @@ final class SessionKeeper {
         try {
             client = new Client(sessionId, password);
             handle.use(client.zooKeeper);
-            if (sessionId != MultiCallClient.NEW_SESSION) {
+            if (sessionId != SessionClient.NEW_SESSION) {
                 replaceClientIn(clientLimitMs);
             }
         } catch (IOException e) {

@@ -34,9 +34,6 @@ public interface ZkHandle {
     /** Applies all of these operations or none. Fails with the code and path of the first one that failed. */
     CompletableFuture<List<OpResult>> multi(List<Op> ops);
 
-    /** Like {@link #multi}, but faster and without results. Takes checks and writes of persistent znodes only. */
-    CompletableFuture<Void> write(List<Op> ops);
-
     /** Creates a znode. Returns its path, which for a sequential znode ends with its number. */
     CompletableFuture<String> create(String path, byte[] data, CreateMode mode);
 

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.client;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,7 @@ import org.apache.zookeeper.data.Stat;
  */
 final class ZooKeeperHandle implements ZkHandle {
 
-    volatile MultiCallClient zooKeeper;
+    volatile SessionClient zooKeeper;
     private final Executor thread;
     private volatile OneShotWatches oneShotWatches;
 
@@ -35,7 +36,7 @@ final class ZooKeeperHandle implements ZkHandle {
     }
 
     /** Makes further calls over this client, the first or next one of the session. */
-    void use(MultiCallClient client) {
+    void use(SessionClient client) {
         oneShotWatches = new OneShotWatches(client);
         zooKeeper = client;
     }
@@ -72,23 +73,52 @@ final class ZooKeeperHandle implements ZkHandle {
 
     private CompletableFuture<List<Optional<Znode>>> readOneByOne(List<String> paths) {
         List<CompletableFuture<Optional<Znode>>> reads =
-                paths.stream().map(this::read).toList();
+                paths.stream().map(this::readIfValid).toList();
         return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .thenApply(done -> reads.stream().map(CompletableFuture::join).toList());
     }
 
-    private CompletableFuture<List<Optional<Znode>>> readAtOnce(List<String> paths) {
-        CompletableFuture<List<Optional<Znode>>> future = new CompletableFuture<>();
-        MultiRead read = new MultiRead(paths);
-        send(read, future, read::znodes);
-        return future;
+    /** No znode has a path that ZooKeeper does not allow. */
+    private CompletableFuture<Optional<Znode>> readIfValid(String path) {
+        try {
+            return read(path);
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.supplyAsync(Optional::empty, thread);
+        }
     }
 
-    private <T> void send(MultiCall call, CompletableFuture<T> future, Supplier<T> result) {
-        zooKeeper.send(call, (rc, p, ctx) -> {
-            Code code = rc == Code.OK.intValue() ? call.error() : Code.get(rc);
-            settle(future, code.intValue(), call.failedPath(), result);
-        });
+    private CompletableFuture<List<Optional<Znode>>> readAtOnce(List<String> paths) {
+        CompletableFuture<List<Optional<Znode>>> future = new CompletableFuture<>();
+        zooKeeper.multi(
+                paths.stream().map(Op::getData).toList(),
+                (rc, p, ctx, results) -> {
+                    if (results == null || rc == Code.BADARGUMENTS.intValue()) {
+                        fail(future, rc, paths.getFirst());
+                    } else {
+                        settleReads(future, paths, results);
+                    }
+                },
+                null);
+        // The client sends none of the reads if one path is invalid.
+        return future.exceptionallyCompose(
+                thrown -> ZkFailure.of(thrown).is(Code.BADARGUMENTS) ? readOneByOne(paths) : future);
+    }
+
+    private void settleReads(
+            CompletableFuture<List<Optional<Znode>>> future, List<String> paths, List<OpResult> results) {
+        List<Optional<Znode>> znodes = new ArrayList<>(paths.size());
+        for (int i = 0; i < paths.size(); i++) {
+            OpResult result = results.get(i);
+            if (result instanceof OpResult.GetDataResult found) {
+                znodes.add(Optional.of(Znode.of(paths.get(i), found.getData(), found.getStat())));
+            } else if (errorOf(result) == Code.NONODE.intValue()) {
+                znodes.add(Optional.empty());
+            } else {
+                fail(future, errorOf(result), paths.get(i));
+                return;
+            }
+        }
+        complete(future, znodes);
     }
 
     @Override
@@ -105,13 +135,6 @@ final class ZooKeeperHandle implements ZkHandle {
                     }
                 },
                 null);
-        return future;
-    }
-
-    @Override
-    public CompletableFuture<Void> write(List<Op> ops) {
-        CompletableFuture<Void> future = new CompletableFuture<>();
-        send(new MultiWrite(ops), future, () -> null);
         return future;
     }
 

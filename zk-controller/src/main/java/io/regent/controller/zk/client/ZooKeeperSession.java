@@ -138,7 +138,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
      * znodes until it expires. {@link #close} still has to follow. Blocks for a few seconds at most; any thread.
      */
     public void abandon() {
-        end(MultiCallClient::abandonSession);
+        end(SessionClient::abandonSession);
     }
 
     /**
@@ -156,7 +156,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         stateName = "CLOSED";
     }
 
-    private static void endSession(MultiCallClient last) {
+    private static void endSession(SessionClient last) {
         try {
             last.close();
         } catch (InterruptedException e) {
@@ -165,8 +165,8 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     }
 
     /** The last client may wait for ZooKeeper's reply. A server that hangs must not keep the node from shutting down. */
-    private void end(Consumer<MultiCallClient> ending) {
-        CompletableFuture<Optional<MultiCallClient>> last = new CompletableFuture<>();
+    private void end(Consumer<SessionClient> ending) {
+        CompletableFuture<Optional<SessionClient>> last = new CompletableFuture<>();
         thread.execute(() -> last.complete(release()));
         CompletableFuture<Void> ended = last.thenAcceptAsync(
                 client -> client.ifPresent(ending),
@@ -180,7 +180,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         }
     }
 
-    private Optional<MultiCallClient> release() {
+    private Optional<SessionClient> release() {
         handle = Optional.empty();
         connected = false;
         return Optional.ofNullable(keeper).flatMap(SessionKeeper::release);

@@ -1,7 +1,6 @@
 package io.regent.controller.zk.store;
 
 import io.regent.controller.Write;
-import io.regent.controller.zk.client.MultiWrite;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import java.io.ByteArrayInputStream;
@@ -13,6 +12,7 @@ import java.util.List;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
+import org.apache.zookeeper.MultiOperationRecord;
 import org.apache.zookeeper.MultiResponse;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
@@ -42,10 +42,9 @@ public final class CommitWarmup {
         MultiResponse response = new MultiResponse();
         ops.forEach(op -> response.add(result(op)));
         try {
-            MultiWrite commit = new MultiWrite(ops);
-            write(commit.request(""));
+            write(new MultiOperationRecord(ops));
             byte[] bytes = write(response);
-            commit.response().deserialize(BinaryInputArchive.getArchive(new ByteArrayInputStream(bytes)), TAG);
+            new MultiResponse().deserialize(BinaryInputArchive.getArchive(new ByteArrayInputStream(bytes)), TAG);
         } catch (IOException e) {
             throw new UncheckedIOException("in-memory streams do not fail", e);
         }

@@ -124,7 +124,7 @@ final class Committer {
             guarded.addAll(multi);
             inFlight++;
             Calls.then(
-                    handle.write(guarded),
+                    handle.multi(guarded),
                     written -> {
                         inFlight--;
                         if (--progress.open == 0 && failure == null) {

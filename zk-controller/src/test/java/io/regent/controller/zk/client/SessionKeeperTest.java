@@ -89,7 +89,7 @@ class SessionKeeperTest {
     @Test
     void anOutageThatZooKeepersClientGivesUpInCostsNoSession() throws Exception {
         observe(zk.session("kept", zk.connectString(), 4_000));
-        MultiCallClient first = handle.zooKeeper;
+        SessionClient first = handle.zooKeeper;
 
         zk.stopServer();
         await("another client").atMost(PATIENCE).until(() -> handle.zooKeeper != first);

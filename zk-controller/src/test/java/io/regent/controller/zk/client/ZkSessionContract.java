@@ -103,7 +103,7 @@ abstract class ZkSessionContract {
 
     @Test
     void aWriteIsAtomicAndNamesTheFailedOperation() {
-        zk.get(handle.write(List.of(
+        zk.get(handle.multi(List.of(
                 Op.check("/t", 0),
                 creation("/t/new", ""),
                 creation("/t/new/ü", "y"),
@@ -114,7 +114,7 @@ abstract class ZkSessionContract {
         assertThat(zk.get(handle.children("/t/new"))).isEmpty();
 
         ZkFailure refused = failure(
-                handle.write(List.of(Op.setData("/t/new", bytes("z"), 2), Op.check("/t", 7), Op.delete("/t/new", -1))));
+                handle.multi(List.of(Op.setData("/t/new", bytes("z"), 2), Op.check("/t", 7), Op.delete("/t/new", -1))));
         assertThat(refused.is(Code.BADVERSION)).isTrue();
         assertThat(refused.path()).isEqualTo("/t");
         assertThat(read("/t/new").orElseThrow().version()).isEqualTo(2);
@@ -181,6 +181,15 @@ abstract class ZkSessionContract {
         assertThat(zk.get(handle.readAll(List.of()))).isEmpty();
         assertThat(zk.get(handle.read("/none"))).isEmpty();
         assertThat(zk.get(handle.children("/none"))).isEmpty();
+    }
+
+    @Test
+    void aPathThatNoZnodeCanHaveCostsNoOtherRead() {
+        create("/valid", "x");
+
+        assertThat(zk.get(handle.readAll(List.of("/config/..", "/valid"))))
+                .map(Optional::isPresent)
+                .containsExactly(false, true);
     }
 
     @Test

@@ -9,11 +9,17 @@ import io.regent.controller.zk.registry.ConfigChangeWatcher;
 import io.regent.metadata.znode.ConfigZnode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +65,19 @@ class ZooKeeperSessionTest {
         get(new ClusterZnodes(session).createRoots());
         assertThat(zk.exists("/clusters/red/brokers/topics")).isTrue();
         assertThat(zk.exists("/brokers")).isFalse();
+    }
+
+    @Test
+    void ofManyReadsBelowAChrootTheOneWithoutPermissionIsNamed() throws Exception {
+        ZooKeeperSession session = zk.session("chroot", zk.connectString() + "/red");
+        zk.create("/red/open", "x");
+        zk.admin.create(
+                "/red/closed", null, Arrays.asList(new ACL(Perms.ADMIN, Ids.ANYONE_ID_UNSAFE)), CreateMode.PERSISTENT);
+
+        var read = get(RetriedCall.call(session, handle -> handle.readAll(List.of("/none", "/open"))));
+        assertThat(read).map(Optional::isPresent).containsExactly(false, true);
+        assertThatThrownBy(() -> get(RetriedCall.call(session, handle -> handle.readAll(List.of("/none", "/closed")))))
+                .hasMessageContainingAll("NOAUTH", "/closed");
     }
 
     @Test

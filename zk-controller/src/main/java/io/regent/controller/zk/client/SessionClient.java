@@ -4,7 +4,6 @@ import java.io.IOException;
 import org.apache.jute.InputArchive;
 import org.apache.jute.OutputArchive;
 import org.apache.jute.Record;
-import org.apache.zookeeper.AsyncCallback.VoidCallback;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
@@ -12,15 +11,13 @@ import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
 
-/** ZooKeeper's client, extended to send a {@link MultiCall}, and to leave its session to another client. Thread-safe. */
-final class MultiCallClient extends ZooKeeper {
+/** ZooKeeper's client, extended to leave its session to another client. Thread-safe. */
+final class SessionClient extends ZooKeeper {
 
     /** The id of a session that ZooKeeper is yet to open. */
     static final long NEW_SESSION = 0;
 
     static final byte[] NO_PASSWORD = new byte[16];
-
-    private final String chroot;
 
     /**
      * Opens a client for a session. ZooKeeper decides whether it still exists.
@@ -28,7 +25,7 @@ final class MultiCallClient extends ZooKeeper {
      * @param sessionId {@link #NEW_SESSION}, with {@link #NO_PASSWORD}, or that of an earlier client
      * @throws IOException when no socket can be created
      */
-    MultiCallClient(ZkSettings settings, Watcher watcher, long sessionId, byte[] password) throws IOException {
+    SessionClient(ZkSettings settings, Watcher watcher, long sessionId, byte[] password) throws IOException {
         super(
                 settings.connect(),
                 settings.sessionTimeoutMs(),
@@ -38,7 +35,6 @@ final class MultiCallClient extends ZooKeeper {
                 false,
                 new Servers(settings.connect()),
                 new PlainClientConfig());
-        this.chroot = settings.chroot();
     }
 
     Servers servers() {
@@ -75,13 +71,5 @@ final class MultiCallClient extends ZooKeeper {
         public void deserialize(InputArchive from, String tag) {
             throw new UnsupportedOperationException("a client does not read requests");
         }
-    }
-
-    /** Sends the call, in order with all other calls. The callback's code says whether a response came. */
-    void send(MultiCall call, VoidCallback callback) {
-        RequestHeader header = new RequestHeader();
-        header.setType(call.type());
-        cnxn.queuePacket(
-                header, new ReplyHeader(), call.request(chroot), call.response(), callback, null, null, null, null);
     }
 }

@@ -32,6 +32,12 @@ final class GroupErrors {
         };
     }
 
+    /** The error of a sync. Consumers treat COORDINATOR_LOAD_IN_PROGRESS as fatal here, so they are made to join again. */
+    static Errors ofSync(Throwable failure) {
+        Errors error = of("A sync", failure);
+        return error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.REBALANCE_IN_PROGRESS : error;
+    }
+
     /** The error of a marker: to transaction coordinators, this is one partition among others. */
     static Errors ofMarker(Throwable failure) {
         Errors error = of("The end of a transaction", failure);

@@ -58,13 +58,12 @@ public final class GroupRequests {
     public CompletableFuture<JoinGroupResponseData> join(RequestContext context, JoinGroupRequestData request) {
         Function<Errors, JoinGroupResponseData> refusal = error ->
                 new JoinGroupResponseData().setMemberId(request.memberId()).setErrorCode(error.code());
-        if (request.sessionTimeoutMs() < config.classicGroupMinSessionTimeoutMs()
-                || request.sessionTimeoutMs() > config.classicGroupMaxSessionTimeoutMs()) {
-            return CompletableFuture.completedFuture(refusal.apply(Errors.INVALID_SESSION_TIMEOUT));
-        }
         CompletableFuture<JoinGroupResponseData> answer = new CompletableFuture<>();
         var unused = partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.change(groups -> groups.classicGroupJoin(context, request, answer)))
+                .thenCompose(partition -> partition.change(groups -> {
+                    requireSessionTimeout(request.sessionTimeoutMs());
+                    return groups.classicGroupJoin(context, request, answer);
+                }))
                 .exceptionally(failure -> {
                     answer.complete(refusal.apply(GroupErrors.of("A join", failure)));
                     return null;
@@ -72,12 +71,19 @@ public final class GroupRequests {
         return answer;
     }
 
+    private void requireSessionTimeout(int timeoutMs) {
+        if (timeoutMs < config.classicGroupMinSessionTimeoutMs()
+                || timeoutMs > config.classicGroupMaxSessionTimeoutMs()) {
+            throw Errors.INVALID_SESSION_TIMEOUT.exception();
+        }
+    }
+
     public CompletableFuture<SyncGroupResponseData> sync(RequestContext context, SyncGroupRequestData request) {
         CompletableFuture<SyncGroupResponseData> answer = new CompletableFuture<>();
         var unused = partitionOfNamed(request.groupId())
                 .thenCompose(partition -> partition.change(groups -> groups.classicGroupSync(context, request, answer)))
                 .exceptionally(failure -> {
-                    Errors error = GroupErrors.of("A sync", failure);
+                    Errors error = GroupErrors.ofSync(failure);
                     answer.complete(new SyncGroupResponseData().setErrorCode(error.code()));
                     return null;
                 });

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
@@ -272,6 +273,92 @@ class LocalGroupCoordinatorTest {
 
         assertThat(errorOf(commit)).isEqualTo(Errors.NONE);
         assertThat(committedOffset()).isEqualTo(-1);
+    }
+
+    @Test
+    void aCommitForATopicThatWasMadeAnewOutlivesTheRemovalOfTheOldOffsets() throws Exception {
+        lead(1);
+        JoinGroupResponseData joined = member();
+        commit(joined, 42);
+        partitions.replicating = false;
+
+        coordinator.onPartitionsDeleted(List.of(new TopicPartition("events", 0)));
+        CompletableFuture<OffsetCommitResponseData> commit = sendCommit(joined, 3);
+        assertThat(committedOffset()).isEqualTo(-1);
+        partitions.replicate(PARTITION);
+
+        assertThat(errorOf(commit)).isEqualTo(Errors.NONE);
+        assertThat(committedOffset()).isEqualTo(3);
+    }
+
+    /** Consumers treat COORDINATOR_LOAD_IN_PROGRESS as fatal in the response to a sync. */
+    @Test
+    void aSyncDuringALoadMakesTheMemberJoinAgain() {
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        partitions.beforeRead = disk::join;
+        lead(1);
+        try {
+            assertThat(coordinator
+                            .requests()
+                            .sync(context(ApiKeys.SYNC_GROUP), new SyncGroupRequestData().setGroupId(GROUP))
+                            .join()
+                            .errorCode())
+                    .isEqualTo(Errors.REBALANCE_IN_PROGRESS.code());
+        } finally {
+            disk.complete(null);
+        }
+    }
+
+    @Test
+    void onlyTheCoordinatorJudgesASessionTimeout() {
+        JoinGroupRequestData hasty =
+                new JoinGroupRequestData().setGroupId(GROUP).setSessionTimeoutMs(1);
+        Supplier<Errors> join = () -> Errors.forCode(coordinator
+                .requests()
+                .join(context(ApiKeys.JOIN_GROUP), hasty)
+                .join()
+                .errorCode());
+        assertThat(join.get()).isEqualTo(Errors.NOT_COORDINATOR);
+
+        lead(1);
+        awaitLoaded();
+        assertThat(join.get()).isEqualTo(Errors.INVALID_SESSION_TIMEOUT);
+    }
+
+    @Test
+    void aCommitNeitherLingersNorWaitsForTheDiskOfAnotherPartition() throws Exception {
+        coordinator.close();
+        coordinator = new LocalGroupCoordinator(
+                1,
+                LoggedPartitions.config(
+                        dir, PATIENT_COMMIT_TIMEOUT_MS, Map.of("group.coordinator.append.linger.ms", "600000")),
+                partitions,
+                new Metrics(),
+                new MetricsRegistry());
+        coordinator.start(() -> 2);
+        for (String group : List.of("a", "b")) {
+            TopicPartition partition = new TopicPartition(PARTITION.topic(), coordinator.partitionFor(group));
+            partitions.lead(partition, 1);
+            coordinator.onLeader(partition, 1);
+            await().atMost(SOON).until(() -> fetch(group, false).errorCode() == Errors.NONE.code());
+        }
+        JoinGroupResponseData nobody = new JoinGroupResponseData().setGenerationId(-1);
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        AtomicBoolean stalled = new AtomicBoolean();
+        partitions.beforeRead = () -> {
+            if (stalled.compareAndSet(false, true)) {
+                disk.join();
+            }
+        };
+        try {
+            CompletableFuture<OffsetCommitResponseData> slow = sendCommit("a", nobody, 1);
+            await().atMost(SOON).untilTrue(stalled);
+
+            assertThat(errorOf(sendCommit("b", nobody, 1))).isEqualTo(Errors.NONE);
+            assertThat(slow).isNotDone();
+        } finally {
+            disk.complete(null);
+        }
     }
 
     /** Consumers treat GROUP_ID_NOT_FOUND as fatal. */

@@ -15,6 +15,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.NetworkSettings;
 import io.regent.broker.network.RequestServer;
+import io.regent.broker.quota.CallbackMetadata;
 import io.regent.broker.quota.ClientQuotas;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.TopicTraffic;
@@ -35,6 +36,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,11 +47,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
-import org.apache.kafka.common.metrics.Measurable;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.MetricsReporter;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerState;
@@ -58,6 +58,7 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.apache.kafka.server.metrics.MetricConfigs;
+import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.util.KafkaScheduler;
 
 /**
@@ -193,17 +194,7 @@ final class BrokerAssembly {
         sensors =
                 new Metrics(new MetricConfig(), reporters, Time.SYSTEM, true, new KafkaMetricsContext("kafka.server"));
         parts.push("sensors", sensors);
-        for (ListenerName listener :
-                config.listeners().stream().map(ListenerConfig::nameOf).toList()) {
-            // Kafka has one for each network thread, and dashboards add them up.
-            sensors.addMetric(
-                    sensors.metricName(
-                            "connection-count",
-                            "socket-server-metrics",
-                            "Connections of a listener",
-                            Map.of("listener", listener.value(), "networkProcessor", "0")),
-                    (Measurable) (unused, nowMs) -> server.connections(listener));
-        }
+        server.measureIn(sensors);
     }
 
     private void identify() {
@@ -227,11 +218,17 @@ final class BrokerAssembly {
         dynamicConfig.addListener(
                 now -> scheduler.resizeThreadPool(now.effective().getInt(ServerConfigs.BACKGROUND_THREADS_CONFIG)));
         dynamicConfig.addListener(now -> logs.reconfigure(logSettings(config, now.effective())));
-        ClientQuotas quotas = new ClientQuotas(
-                sensors,
-                clock,
-                config.getInt(QuotaConfigs.NUM_QUOTA_SAMPLES_CONFIG),
-                config.getInt(QuotaConfigs.QUOTA_WINDOW_SIZE_SECONDS_CONFIG));
+        followQuotas();
+    }
+
+    private void followQuotas() {
+        Optional<ClientQuotaCallback> callback =
+                PluginClasses.one(config, QuotaConfigs.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG, ClientQuotaCallback.class);
+        callback.ifPresent(plugin -> {
+            parts.push("quota callback", plugin::close);
+            metadata.addListener(new CallbackMetadata(plugin, cluster.clusterId(), config.interBrokerListenerName()));
+        });
+        ClientQuotas quotas = new ClientQuotas(sensors, clock, config, callback);
         configFeeds.clientQuotas(quotas);
         server.limitTraffic(quotas);
     }

@@ -66,7 +66,6 @@ class ClientQuotaRequestsTest {
         ClientQuotaEntity app = new ClientQuotaEntity(Map.of("client-id", "bad"));
         refused(app, "no_such_quota", 1.0, "no_such_quota");
         refused(app, "producer_byte_rate", 1.5, "producer_byte_rate must be a LONG value");
-        refused(app, "controller_mutation_rate", 1.0, "controller_mutation_rate");
         refused(new ClientQuotaEntity(Map.of("ip", "no such host")), "connection_creation_rate", 1.0, "no such host");
     }
 

@@ -37,6 +37,7 @@ import io.regent.broker.api.topic.CreateTopicsHandler;
 import io.regent.broker.api.topic.DeleteTopicsHandler;
 import io.regent.broker.api.topic.ElectLeadersHandler;
 import io.regent.broker.api.topic.MetadataHandler;
+import io.regent.broker.api.topic.MutationQuotaHandler;
 import io.regent.broker.api.topic.ReassignmentHandler;
 import io.regent.broker.api.txn.InitProducerIdHandler;
 import io.regent.broker.api.txn.TransactionAdminHandler;
@@ -196,9 +197,16 @@ public final class BrokerApis implements AutoCloseable {
         new ClientQuotasHandler(remote.configs()).register(router);
         new ScramCredentialsHandler(remote.configs()).register(router);
         new ReassignmentHandler(controller).register(router);
-        router.register(ApiKeys.CREATE_TOPICS, new CreateTopicsHandler(controller, metadata, topics, entries))
-                .register(ApiKeys.CREATE_PARTITIONS, new CreatePartitionsHandler(controller, metadata))
-                .register(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(controller, metadata))
+        router.register(
+                        ApiKeys.CREATE_TOPICS,
+                        new MutationQuotaHandler(
+                                new CreateTopicsHandler(controller, metadata, topics, entries), metadata))
+                .register(
+                        ApiKeys.CREATE_PARTITIONS,
+                        new MutationQuotaHandler(new CreatePartitionsHandler(controller, metadata), metadata))
+                .register(
+                        ApiKeys.DELETE_TOPICS,
+                        new MutationQuotaHandler(new DeleteTopicsHandler(controller, metadata), metadata))
                 .register(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(controller, metadata))
                 .register(
                         ApiKeys.DESCRIBE_CONFIGS,

@@ -13,6 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.network.InvalidReceiveException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,14 +26,16 @@ import org.slf4j.LoggerFactory;
  * responses stops while the peer does not read, so no client can make the broker buffer without bound.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel, which channelInactive sees.
-final class Connection extends ChannelInboundHandlerAdapter implements UnfinishedFrames.Holder, RequestMemory.Waiter {
+final class Connection extends ChannelInboundHandlerAdapter implements SlowTransfers.Holder, RequestMemory.Waiter {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
+    /** A read costs the same for one byte as for thousands, so the kernel collects those of a trickling frame this long. */
+    private static final int TRICKLE_PAUSE_MS = 250;
+
     private final RequestDecoder decoder;
-    private final RequestDispatcher dispatcher;
+    private final Dispatchers dispatchers;
     private final RequestMetrics metrics;
-    private final UnfinishedFrames unfinished;
-    private final RequestMemory memory;
+    private final SlowTransfers transfers;
     private final TrafficLimits limits;
     private final FrameAssembler assembler;
     private final ExchangeQueue exchanges = new ExchangeQueue();
@@ -45,20 +48,26 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
     private boolean waitingForMemory;
     private int throttles;
     private boolean closing;
+    private String clientId = "";
+    /** How many requests the peer is known to have sent in a row without waiting for a response. */
+    private int sentAhead;
+
+    private boolean transferCounted;
+    private volatile TrafficClass traffic = TrafficClass.CLIENTS;
+    private volatile int queuedResponses;
+    private volatile long lastReadNs = System.nanoTime();
 
     Connection(
             RequestDecoder decoder,
-            RequestDispatcher dispatcher,
+            Dispatchers dispatchers,
             RequestMetrics metrics,
-            UnfinishedFrames unfinished,
-            RequestMemory memory,
+            SlowTransfers transfers,
             TrafficLimits limits,
             int maxFrameBytes) {
         this.decoder = decoder;
-        this.dispatcher = dispatcher;
+        this.dispatchers = dispatchers;
         this.metrics = metrics;
-        this.unfinished = unfinished;
-        this.memory = memory;
+        this.transfers = transfers;
         this.limits = limits;
         this.assembler = new FrameAssembler(maxFrameBytes);
     }
@@ -75,8 +84,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
             bytes.release();
             return;
         }
+        lastReadNs = System.nanoTime();
         unread.addLast(bytes);
         decodeUnread();
+        if (assembler.trickles()) {
+            throttle(TRICKLE_PAUSE_MS);
+        }
     }
 
     /** Decodes requests as far as the limits allow; reads from the socket again once all received bytes are decoded. */
@@ -85,7 +98,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
             while (!unread.isEmpty() && canTakeRequest()) {
                 ByteBuffer frame = assembler.next(unread.peekFirst());
                 if (frame != null) {
-                    receive(frame);
+                    receive(frame, unread.peekFirst());
+                } else {
+                    assembler.apiKey().ifPresent(key -> classify(key, assembler.announcedBytes()));
                 }
                 if (!unread.peekFirst().isReadable()) {
                     unread.removeFirst().release();
@@ -95,7 +110,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
             refuse(e.getMessage());
             return;
         }
-        unfinished.update(this, assembler.bufferedBytes());
+        countTransfer();
         context.channel()
                 .config()
                 .setAutoRead(unread.isEmpty() && throttles == 0 && !exchanges.isFull() && !waitingForMemory);
@@ -108,6 +123,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
 
     /** False while request memory is full and this connection already holds a large part; it is resumed later. */
     private boolean hasMemory() {
+        RequestMemory memory = dispatchers.of(traffic).memory();
         long own = (long) exchanges.unhandledBytes() + assembler.bufferedBytes();
         if (!waitingForMemory && own >= RequestMemory.ALWAYS_ALLOWED_BYTES && memory.isFull()) {
             waitingForMemory = true;
@@ -126,11 +142,46 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
         });
     }
 
-    private void receive(ByteBuffer frame) {
+    private void receive(ByteBuffer frame, ByteBuf behind) {
         int frameBytes = frame.remaining();
         RequestContext request = decoder.header(frame);
-        exchanges.add(new Exchange(this, request, frameBytes, frame));
-        memory.hold(frameBytes);
+        clientId = request.clientId();
+        sentAhead = behind.isReadable() && request.header.apiKey() != ApiKeys.PRODUCE
+                ? Math.max(sentAhead + 1, FrameAssembler.framesIn(behind, TrafficClass.BULK_FROM_SENT_AHEAD))
+                : 0;
+        classify(request.header.apiKey(), frameBytes);
+        RequestDispatcher dispatcher = dispatchers.of(traffic);
+        exchanges.add(new Exchange(this, dispatcher, request, frameBytes, frame));
+        dispatcher.memory().hold(frameBytes);
+        transferEnded();
+    }
+
+    /** An unfinished frame is taken to have the client id of the one before it. */
+    private void classify(ApiKeys key, int frameBytes) {
+        traffic = TrafficClass.of(
+                key, TrafficClass.isFromBroker(decoder.isPrivileged(), key, clientId), frameBytes, sentAhead);
+    }
+
+    /** Reports the memory that is held only because the peer has not sent the rest of a request, or not read a response. */
+    private void countTransfer() {
+        long bytes = assembler.bufferedBytes();
+        if (exchanges.answeredHead() != null) {
+            bytes += exchanges.answeredBytes()
+                    + unread.stream().mapToLong(ByteBuf::capacity).sum();
+        }
+        if (bytes < SlowTransfers.COUNTED_FROM_BYTES || closing) {
+            transferEnded();
+        } else {
+            transferCounted = true;
+            transfers.hold(this, bytes);
+        }
+    }
+
+    private void transferEnded() {
+        if (transferCounted) {
+            transferCounted = false;
+            transfers.release(this);
+        }
     }
 
     /** Hands the next request that may run to the dispatcher; returns whether it was queued there. */
@@ -142,7 +193,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
         if (next == null) {
             return false;
         }
-        parked = !dispatcher.submit(next);
+        parked = !next.dispatcher().submit(next);
         if (parked) {
             return false;
         }
@@ -150,9 +201,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
         return true;
     }
 
-    /** Called when the dispatcher has room again. Deferred, since the call may come from within {@code submit}. */
-    void resume() {
-        laterOnEventLoop(() -> {
+    /**
+     * Called when the dispatcher has room again. Deferred, since the call may come from within {@code submit}.
+     *
+     * @return false if the connection's thread has ended, so that another connection must get the room
+     */
+    boolean resume(RequestDispatcher dispatcher) {
+        return laterOnEventLoop(() -> {
             parked = false;
             if (!dispatchNext() && !parked) {
                 dispatcher.resumeOne();
@@ -165,6 +220,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
         return context.channel().isActive();
     }
 
+    /** Responses that are ready and not written yet. Any thread may call it. */
+    int queuedResponses() {
+        return queuedResponses;
+    }
+
     TrafficLimits limits() {
         return limits;
     }
@@ -173,8 +233,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
         return decoder;
     }
 
-    RequestMemory memory() {
-        return memory;
+    @Override
+    public boolean isOfBroker() {
+        return traffic == TrafficClass.BROKERS;
+    }
+
+    /** Any thread may call it. */
+    long lastReadNs() {
+        return lastReadNs;
     }
 
     /** Reads and handles no further request for this long; responses still go out. On the event loop only. */
@@ -235,6 +301,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
                 }
                 metrics.completed(head);
                 exchanges.removeHead();
+                transferEnded();
                 head = exchanges.answeredHead();
             }
         } catch (Throwable e) {
@@ -246,6 +313,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
         if (wrote) {
             context.flush();
         }
+        queuedResponses = exchanges.answered();
+        countTransfer();
         if (wasFull && exchanges.acceptsNext()) {
             decodeUnread();
         }
@@ -255,7 +324,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
     private boolean writeChunkOf(Exchange head) throws IOException {
         if (responseWriter == null) {
             head.sendingStarted();
-            responseWriter = new ResponseWriter(head.request().context().buildResponseSend(head.response()), context);
+            responseWriter = new ResponseWriter(head.response().send(), context);
         }
         responseWriter.writeChunk();
         if (!responseWriter.isCompleted()) {
@@ -330,9 +399,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
 
     private void releaseBuffers() {
         closing = true;
-        unfinished.update(this, 0);
+        transferEnded();
         unread.forEach(ByteBuf::release);
         unread.clear();
+        assembler.discard();
         exchanges.clear();
         responseWriter = null;
     }
@@ -355,11 +425,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Unfinishe
         }
     }
 
-    private void laterOnEventLoop(Runnable task) {
+    /** False if the event loop has ended. */
+    private boolean laterOnEventLoop(Runnable task) {
         try {
             context.executor().execute(() -> run(task));
+            return true;
         } catch (RejectedExecutionException serverClosed) {
-            LOG.debug("Dropped a task of connection {}: the server is closed", decoder.connectionId());
+            LOG.debug("Dropped a task of connection {}: its thread has ended", decoder.connectionId());
+            return false;
         }
     }
 }

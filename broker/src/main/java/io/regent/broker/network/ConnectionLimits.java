@@ -9,17 +9,19 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.network.SocketServerConfigs;
 
 /**
- * How many connections may be open at a time. Immutable.
+ * How many connections may be open at a time, and how fast they may come. Immutable.
  *
  * @param maxConnections in total (max.connections)
+ * @param maxPerSecond new ones in total (max.connection.creation.rate)
  * @param maxPerIp from one address (max.connections.per.ip), unless {@code overrides} has a limit for it
  */
-record ConnectionLimits(int maxConnections, int maxPerIp, Map<InetAddress, Integer> overrides) {
+record ConnectionLimits(int maxConnections, int maxPerSecond, int maxPerIp, Map<InetAddress, Integer> overrides) {
 
     /** @throws ConfigException naming an address of max.connections.per.ip.overrides that cannot be resolved */
     static ConnectionLimits of(AbstractConfig config) {
         return new ConnectionLimits(
                 config.getInt(SocketServerConfigs.MAX_CONNECTIONS_CONFIG),
+                config.getInt(SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG),
                 config.getInt(SocketServerConfigs.MAX_CONNECTIONS_PER_IP_CONFIG),
                 overrides(config.getString(SocketServerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES_CONFIG)));
     }

@@ -1,19 +1,16 @@
 package io.regent.broker.network;
 
 import java.net.InetAddress;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.network.ListenerName;
 
 /**
- * Enforces {@code max.connections} and {@code max.connections.per.ip}.
+ * Counts connections against {@code max.connections}, of the broker and of each listener, and {@code max.connections.per.ip}.
  *
  * <p>Any thread may call it. It closes no connection itself. If there are several listeners, the inter-broker listener
- * is exempt from {@code max.connections}: a client that leaks connections must not stop replication.
+ * is exempt from the broker's {@code max.connections}: a client that leaks connections must not stop replication.
  */
 final class ConnectionQuotas {
     /** The decision about a new connection. */
@@ -24,75 +21,52 @@ final class ConnectionQuotas {
         REFUSED
     }
 
-    private final Optional<ListenerName> protectedListener;
-    private final int maxWaiting;
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private final Map<ListenerName, Runnable> waiting = new LinkedHashMap<>();
+    private final Map<ListenerName, Integer> perListener = new HashMap<>();
     private final Map<InetAddress, Integer> perIp = new HashMap<>();
     private int total;
-    private ConnectionLimits limits;
+    private NetworkSettings settings;
 
-    /** At most {@code socket.listen.backlog.size} connections wait here, as many as would in the kernel's queue. */
     ConnectionQuotas(NetworkSettings settings) {
-        this.protectedListener =
-                settings.listeners().size() > 1 ? Optional.of(settings.interBrokerListener()) : Optional.empty();
-        this.maxWaiting = settings.socketListenBacklogSize();
-        this.limits = settings.connectionLimits();
+        this.settings = settings;
     }
 
-    /** Sets the limits for new connections; open ones stay open. */
-    void configure(ConnectionLimits next) {
-        List<Runnable> all;
-        synchronized (this) {
-            limits = next;
-            all = List.copyOf(waiting);
-            waiting.clear();
-        }
-        all.forEach(Runnable::run);
+    synchronized void configure(NetworkSettings altered) {
+        settings = altered;
+        wakeUpListeners();
     }
 
     /**
-     * Decides about a new connection, and counts it if it is admitted.
+     * Decides about a listener's next connection, and counts it if it is admitted.
      *
-     * @param tryAgain called when a waiting connection may fit, by any thread, at most once
+     * @param tryAgain called at most once, by any thread; it must only schedule the next attempt
      */
-    synchronized Admission admit(ListenerName listener, InetAddress address, Runnable tryAgain) {
-        int own = perIp.getOrDefault(address, 0);
-        if (own >= limits.of(address)) {
+    synchronized Admission admit(ListenerName name, InetAddress address, Runnable tryAgain) {
+        ConnectionLimits limits = settings.connectionLimits();
+        ListenerSettings listener = settings.listener(name);
+        if (perIp.getOrDefault(address, 0) >= limits.of(address)) {
             return Admission.REFUSED;
         }
-        if (total >= limits.maxConnections() && !protectedListener.equals(Optional.of(listener))) {
-            if (waiting.size() >= maxWaiting) {
-                return Admission.REFUSED;
-            }
-            waiting.add(tryAgain);
+        if (perListener.getOrDefault(name, 0) >= listener.maxConnections()
+                || (total >= limits.maxConnections() && !listener.reserved())) {
+            waiting.put(name, tryAgain);
             return Admission.WAITING;
         }
         total++;
-        perIp.put(address, own + 1);
+        perListener.merge(name, 1, Integer::sum);
+        perIp.merge(address, 1, Integer::sum);
         return Admission.ADMITTED;
     }
 
-    /** Called when a waiting connection is closed. */
-    synchronized void removeWaiting(Runnable tryAgain) {
-        waiting.remove(tryAgain);
+    synchronized void release(ListenerName name, InetAddress address) {
+        total--;
+        perListener.merge(name, -1, Integer::sum);
+        perIp.computeIfPresent(address, (ip, count) -> count == 1 ? null : count - 1);
+        wakeUpListeners();
     }
 
-    void release(InetAddress address) {
-        synchronized (this) {
-            total--;
-            perIp.computeIfPresent(address, (ip, count) -> count == 1 ? null : count - 1);
-        }
-        retryNext();
-    }
-
-    /** Lets the next waiting connection try again; also called when one turns out to be closed at its turn. */
-    void retryNext() {
-        Runnable next;
-        synchronized (this) {
-            next = waiting.poll();
-        }
-        if (next != null) {
-            next.run();
-        }
+    private void wakeUpListeners() {
+        waiting.values().forEach(Runnable::run);
+        waiting.clear();
     }
 }

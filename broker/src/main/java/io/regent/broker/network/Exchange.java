@@ -19,12 +19,17 @@ import org.slf4j.LoggerFactory;
 final class Exchange implements Request.Responder {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
+    /** What an entry of a list takes once it is parsed, roughly: an object and its name. */
+    private static final int PARSED_ENTRY_BYTES = 64;
+
     private final Connection connection;
+    private final RequestDispatcher dispatcher;
     private final RequestContext context;
     private final int frameBytes;
     private final long receivedNs = System.nanoTime();
     private final AtomicBoolean holdsMemory = new AtomicBoolean(true);
     private volatile ByteBuffer body;
+    private volatile int entries;
     private volatile Request request;
     /** 0 while no thread handles the request. */
     private volatile long handlingStartedNs;
@@ -38,15 +43,21 @@ final class Exchange implements Request.Responder {
     private boolean dispatched;
     private boolean handlerReturned;
     private boolean answered;
-    private AbstractResponse response;
+    private EncodedResponse response;
     private String disconnectReason;
 
     /** What is left of the handling, and what it waits for. */
     record Rest(CompletableFuture<?> awaited, Runnable work) {}
 
     /** @param body what follows the header in the frame */
-    Exchange(Connection connection, RequestContext context, int frameBytes, ByteBuffer body) {
+    Exchange(
+            Connection connection,
+            RequestDispatcher dispatcher,
+            RequestContext context,
+            int frameBytes,
+            ByteBuffer body) {
         this.connection = connection;
+        this.dispatcher = dispatcher;
         this.context = context;
         this.frameBytes = frameBytes;
         this.body = body;
@@ -58,6 +69,7 @@ final class Exchange implements Request.Responder {
      * @throws org.apache.kafka.common.errors.InvalidRequestException when the body does not fit its api key and version
      */
     Request parse() {
+        entries = RequestDecoder.check(context, body);
         request = connection.decoder().decode(context, body, this);
         body = null;
         return request;
@@ -66,7 +78,7 @@ final class Exchange implements Request.Responder {
     /** Called when no thread needs the frame any more; later calls do nothing. */
     void releaseMemory() {
         if (holdsMemory.compareAndSet(true, false)) {
-            connection.memory().release(frameBytes);
+            dispatcher.memory().release(frameBytes);
         }
     }
 
@@ -76,12 +88,21 @@ final class Exchange implements Request.Responder {
     @Override
     public void reply(Request answeredRequest, AbstractResponse answer) {
         repliedNs = System.nanoTime();
-        int throttleMs = throttleMs(Optional.of(answer));
-        if (throttleMs > 0) {
-            answer.maybeSetThrottleTimeMs(throttleMs);
+        int throttleMs = throttleMs();
+        EncodedResponse encoded;
+        try {
+            if (throttleMs > 0) {
+                answer.maybeSetThrottleTimeMs(throttleMs);
+            }
+            encoded = EncodedResponse.of(context, answer);
+        } catch (Throwable e) {
+            // Catches Errors too: otherwise the connection would hang for ever.
+            LOG.warn("The response to {} cannot be encoded", request, e);
+            disconnect("its response cannot be sent");
+            return;
         }
         connection.onEventLoop(() -> {
-            response = answer;
+            response = encoded;
             connection.throttle(throttleMs);
             connection.answered(this);
         });
@@ -90,7 +111,7 @@ final class Exchange implements Request.Responder {
     @Override
     public void replyNothing(Request answeredRequest) {
         repliedNs = System.nanoTime();
-        int throttleMs = throttleMs(Optional.empty());
+        int throttleMs = throttleMs();
         connection.onEventLoop(() -> {
             connection.throttle(throttleMs);
             connection.answered(this);
@@ -115,17 +136,17 @@ final class Exchange implements Request.Responder {
     }
 
     @Override
-    public int maxRecordBytes(Request request) {
-        return connection.limits().maxRecordBytes(request);
+    public TrafficLimits limits() {
+        return connection.limits();
     }
 
     /** 0 when the quotas cannot be checked, so that the response is sent anyway. */
-    private int throttleMs(Optional<AbstractResponse> answer) {
+    private int throttleMs() {
         long handledNanos = handledNanos();
         try {
-            throttledMs = connection
-                    .limits()
-                    .throttleMs(new TrafficLimits.ServedRequest(request, frameBytes, handledNanos, answer));
+            throttledMs = Math.max(
+                    request.remainingThrottleMs(),
+                    limits().throttleMs(new TrafficLimits.ServedRequest(request, frameBytes, handledNanos)));
             return throttledMs;
         } catch (RuntimeException e) {
             LOG.error("The quotas of {} cannot be checked", request, e);
@@ -198,6 +219,16 @@ final class Exchange implements Request.Responder {
         return connection;
     }
 
+    RequestDispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    /** About how much memory it takes once it is answered. The records of a Produce are released by then. */
+    long heldBytes() {
+        long requestBytes = apiKey() == ApiKeys.PRODUCE ? 0 : frameBytes;
+        return requestBytes + (long) entries * PARSED_ENTRY_BYTES + (response == null ? 0 : response.heldBytes());
+    }
+
     ApiKeys apiKey() {
         return context.header.apiKey();
     }
@@ -236,7 +267,7 @@ final class Exchange implements Request.Responder {
     }
 
     /** Null when there is nothing to send. */
-    AbstractResponse response() {
+    EncodedResponse response() {
         return response;
     }
 

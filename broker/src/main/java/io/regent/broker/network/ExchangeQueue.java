@@ -54,6 +54,22 @@ final class ExchangeQueue {
         return head != null && head.isAnswered() ? head : null;
     }
 
+    int answered() {
+        int answered = 0;
+        for (Exchange exchange : exchanges) {
+            answered += exchange.isAnswered() ? 1 : 0;
+        }
+        return answered;
+    }
+
+    /** About how much memory the answered requests and their responses take. */
+    long answeredBytes() {
+        return exchanges.stream()
+                .filter(Exchange::isAnswered)
+                .mapToLong(Exchange::heldBytes)
+                .sum();
+    }
+
     void removeHead() {
         bytes -= exchanges.removeFirst().frameBytes();
     }

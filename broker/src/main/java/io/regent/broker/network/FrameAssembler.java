@@ -3,7 +3,9 @@ package io.regent.broker.network;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import org.apache.kafka.common.network.InvalidReceiveException;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Cuts the byte stream of one connection into frames: a size of four bytes, then as many bytes.
@@ -16,11 +18,17 @@ final class FrameAssembler {
     private static final int SIZE_BYTES = Integer.BYTES;
     private static final byte[] EMPTY = {};
 
+    /** No network cuts a frame into pieces of less. */
+    private static final int TINY_PIECE_BYTES = 64;
+    /** A client that writes a small request field by field needs fewer. */
+    private static final int MAX_TINY_PIECES = 16;
+
     private final int maxFrameBytes;
     private int sizeBytesSeen;
     private int size;
     private byte[] frame = EMPTY;
     private int filled;
+    private int tinyPieces;
 
     FrameAssembler(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
@@ -33,6 +41,7 @@ final class FrameAssembler {
      * @throws InvalidReceiveException when the size is invalid; the stream cannot be read any further
      */
     ByteBuffer next(ByteBuf in) {
+        tinyPieces = in.readableBytes() < TINY_PIECE_BYTES ? tinyPieces + 1 : 0;
         if (sizeBytesSeen < SIZE_BYTES && !readSize(in)) {
             return null;
         }
@@ -44,16 +53,47 @@ final class FrameAssembler {
             return null;
         }
         ByteBuffer complete = ByteBuffer.wrap(frame, 0, size);
+        discard();
+        return complete;
+    }
+
+    /** Forgets the unfinished frame. */
+    void discard() {
         sizeBytesSeen = 0;
         size = 0;
         frame = EMPTY;
         filled = 0;
-        return complete;
+        tinyPieces = 0;
+    }
+
+    /** How many frames begin in these bytes, up to {@code max}. It consumes nothing. */
+    static int framesIn(ByteBuf in, int max) {
+        int frames = 0;
+        for (long at = in.readerIndex(); frames < max && at + SIZE_BYTES <= in.writerIndex(); frames++) {
+            at += SIZE_BYTES + in.getUnsignedInt((int) at);
+        }
+        return frames;
     }
 
     /** Heap that the unfinished frame takes. */
     int bufferedBytes() {
         return frame.length;
+    }
+
+    /** The size that the unfinished frame will have. */
+    int announcedBytes() {
+        return size;
+    }
+
+    /** The api key of the unfinished frame, if it has arrived and is one. */
+    Optional<ApiKeys> apiKey() {
+        int id = filled < Short.BYTES ? -1 : ByteBuffer.wrap(frame).getShort();
+        return ApiKeys.hasId(id) ? Optional.of(ApiKeys.forId(id)) : Optional.empty();
+    }
+
+    /** Whether the unfinished frame arrives a few bytes at a time. */
+    boolean trickles() {
+        return tinyPieces > MAX_TINY_PIECES;
     }
 
     private boolean readSize(ByteBuf in) {

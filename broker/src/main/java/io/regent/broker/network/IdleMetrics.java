@@ -53,6 +53,7 @@ final class IdleMetrics implements AutoCloseable {
         long elapsedNs = nowNs - measuredNs;
         handlersIdle.mark(Math.clamp(elapsedNs - (busyNs - handlersBusyNs) / handlers, 0, elapsedNs));
         // Network threads never block but to wait for work, so they are busy while they use a processor.
+        networkThreads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
         long cpuNs = networkThreads.stream()
                 .mapToLong(thread -> Math.max(0, threads.getThreadCpuTime(thread.threadId())))
                 .sum();

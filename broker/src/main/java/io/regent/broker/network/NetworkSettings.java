@@ -7,14 +7,9 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 
-/**
- * The request server's settings, named after Kafka's keys. Immutable.
- *
- * @param listeners addresses to bind to; an empty host means all interfaces, port 0 any free port
- */
+/** The request server's settings, named after Kafka's keys. Immutable. */
 public record NetworkSettings(
-        List<Endpoint> listeners,
-        ListenerName interBrokerListener,
+        List<ListenerSettings> listeners,
         ConnectionLimits connectionLimits,
         int numNetworkThreads,
         int numIoThreads,
@@ -29,8 +24,9 @@ public record NetworkSettings(
     public static NetworkSettings of(
             AbstractConfig config, List<Endpoint> listeners, ListenerName interBrokerListener) {
         return new NetworkSettings(
-                List.copyOf(listeners),
-                interBrokerListener,
+                listeners.stream()
+                        .map(endpoint -> ListenerSettings.of(config, endpoint, interBrokerListener, listeners.size()))
+                        .toList(),
                 ConnectionLimits.of(config),
                 config.getInt(SocketServerConfigs.NUM_NETWORK_THREADS_CONFIG),
                 config.getInt(ServerConfigs.NUM_IO_THREADS_CONFIG),
@@ -41,5 +37,12 @@ public record NetworkSettings(
                 config.getInt(SocketServerConfigs.SOCKET_RECEIVE_BUFFER_BYTES_CONFIG),
                 config.getInt(SocketServerConfigs.SOCKET_LISTEN_BACKLOG_SIZE_CONFIG),
                 config.getLong(SocketServerConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG));
+    }
+
+    ListenerSettings listener(ListenerName name) {
+        return listeners.stream()
+                .filter(listener -> listener.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.broker.network;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
@@ -8,6 +9,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.slf4j.Logger;
@@ -37,9 +39,8 @@ public final class Request {
             return true;
         }
 
-        /** How many bytes of records the response may have. */
-        default int maxRecordBytes(Request request) {
-            return Integer.MAX_VALUE;
+        default TrafficLimits limits() {
+            return TrafficLimits.NONE;
         }
     }
 
@@ -49,6 +50,8 @@ public final class Request {
     private final AbstractRequest body;
     private final Responder responder;
     private final AtomicBoolean answered = new AtomicBoolean();
+    private volatile int throttleMs;
+    private volatile long throttledAtNs;
 
     public Request(RequestContext context, AbstractRequest body, Responder responder) {
         this.context = context;
@@ -81,7 +84,44 @@ public final class Request {
 
     /** How many bytes of records the client's quota lets the response have. */
     public int maxRecordBytes() {
-        return responder.maxRecordBytes(this);
+        return responder.limits().maxRecordBytes(this);
+    }
+
+    /** Counts the records of the response against the client's quota. If false, the response must go without them. */
+    public boolean admitRecords(long bytes) {
+        return follow(responder.limits().admitRecords(this, bytes));
+    }
+
+    /** Whether the client has a {@code controller_mutation_rate}. */
+    public boolean hasMutationQuota() {
+        return responder.limits().hasMutationQuota(this);
+    }
+
+    /** Counts partitions that are to be created or deleted against the client's quota. If false, they must stay as they are. */
+    public boolean admitMutation(int partitions) {
+        return follow(responder.limits().admitMutation(this, partitions));
+    }
+
+    private boolean follow(TrafficLimits.Verdict verdict) {
+        if (verdict.throttleMs() > 0) {
+            throttledAtNs = System.nanoTime();
+            throttleMs = verdict.throttleMs();
+        }
+        return verdict.admitted();
+    }
+
+    /** What is left of the last verdict's throttle time. Never nothing: it tells the client why something was withheld. */
+    int remainingThrottleMs() {
+        return throttleMs == 0
+                ? 0
+                : (int) Math.max(1, throttleMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - throttledAtNs));
+    }
+
+    /** Whether the controller or another broker sent it. */
+    public boolean isFromBroker() {
+        return body instanceof FetchRequest fetch
+                ? fetch.isFromFollower()
+                : apiKey().clusterAction || TrafficClass.isFromBroker(context);
     }
 
     /** Whether the client may still get an answer. If not, it may have sent the same again on another connection. */

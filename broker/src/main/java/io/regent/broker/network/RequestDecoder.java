@@ -24,16 +24,27 @@ final class RequestDecoder {
     private final InetSocketAddress peer;
     private final ListenerName listener;
     private final boolean privileged;
+    private final KafkaPrincipal principal;
     private volatile ClientInformation client = ClientInformation.EMPTY;
 
     /**
      * @param privileged whether this is a connection to the inter-broker listener
      */
-    RequestDecoder(String connectionId, InetSocketAddress peer, ListenerName listener, boolean privileged) {
+    RequestDecoder(
+            String connectionId,
+            InetSocketAddress peer,
+            ListenerName listener,
+            boolean privileged,
+            KafkaPrincipal principal) {
         this.connectionId = connectionId;
         this.peer = peer;
         this.listener = listener;
         this.privileged = privileged;
+        this.principal = principal;
+    }
+
+    boolean isPrivileged() {
+        return privileged;
     }
 
     String connectionId() {
@@ -55,6 +66,20 @@ final class RequestDecoder {
     }
 
     /**
+     * Checks a body before it is parsed, on the handler thread.
+     *
+     * @return how many entries its lists have; 0 where they need not be counted
+     * @throws InvalidRequestException when no client sends such a body
+     */
+    static int check(RequestContext context, ByteBuffer body) {
+        try {
+            return RequestSanityCheck.checkBody(context.header, context.fromPrivilegedListener, body);
+        } catch (RuntimeException e) {
+            throw new InvalidRequestException(reasonOf(e), e);
+        }
+    }
+
+    /**
      * Parses the body, on the handler thread.
      *
      * @throws InvalidRequestException when it does not fit the header's api key and version
@@ -62,7 +87,6 @@ final class RequestDecoder {
     Request decode(RequestContext context, ByteBuffer body, Request.Responder responder) {
         AbstractRequest parsed;
         try {
-            RequestSanityCheck.checkBody(context.header, body);
             parsed = context.parseRequest(body).request;
         } catch (RuntimeException e) {
             throw new InvalidRequestException(reasonOf(e), e);
@@ -79,7 +103,7 @@ final class RequestDecoder {
                 connectionId,
                 peer.getAddress(),
                 Optional.of(peer.getPort()),
-                KafkaPrincipal.ANONYMOUS,
+                principal,
                 listener,
                 SecurityProtocol.PLAINTEXT,
                 client,

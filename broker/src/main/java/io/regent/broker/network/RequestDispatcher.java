@@ -13,34 +13,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the handler on at most {@code num.io.threads} threads, which exist only while they are needed.
+ * Runs the handler for one {@link TrafficClass}, on threads that exist only while they are needed.
  *
  * <p>At most {@code queued.max.requests} requests wait for a thread. A connection that finds the queue full is parked,
  * and resumed when a thread has taken a request. Each connection is parked at most once at a time. Any thread may call
  * it; it never blocks.
  */
-final class RequestDispatcher implements AutoCloseable {
+final class RequestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
     private static final long IDLE_THREAD_SECONDS = 60;
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final RequestHandler handler;
+    private final RequestMemory memory;
     private final int maxQueued;
     private final ThreadPoolExecutor threads;
     private final AtomicInteger queued = new AtomicInteger();
     private final LongAdder busyNanos = new LongAdder();
     private final Queue<Connection> parked = new ConcurrentLinkedQueue<>();
 
-    RequestDispatcher(RequestHandler handler, NetworkSettings settings) {
+    RequestDispatcher(String name, RequestHandler handler, int maxQueued, RequestMemory memory) {
+        this.memory = memory;
         this.handler = handler;
-        this.maxQueued = settings.queuedMaxRequests();
+        this.maxQueued = maxQueued;
         this.threads = new ThreadPoolExecutor(
-                settings.numIoThreads(),
-                settings.numIoThreads(),
+                1,
+                1,
                 IDLE_THREAD_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("request-handler", true));
+                new DefaultThreadFactory(name, true));
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -77,9 +79,13 @@ final class RequestDispatcher implements AutoCloseable {
     /** Resumes the connection that has been parked longest, if any. */
     void resumeOne() {
         Connection connection = parked.poll();
-        if (connection != null) {
-            connection.resume();
+        while (connection != null && !connection.resume(this)) {
+            connection = parked.poll();
         }
+    }
+
+    RequestMemory memory() {
+        return memory;
     }
 
     int queued() {
@@ -138,13 +144,16 @@ final class RequestDispatcher implements AutoCloseable {
     }
 
     /**
-     * Drops queued requests and waits a bounded time for those being handled. It interrupts no thread: an interrupt
+     * Drops queued requests and takes no more. It interrupts no thread: an interrupt
      * closes the file channel of a thread that reads or writes a log.
      */
-    @Override
-    public void close() {
+    void stop() {
         threads.getQueue().clear();
         threads.shutdown();
+    }
+
+    /** Waits a bounded time for the requests being handled. */
+    void awaitStopped() {
         try {
             if (!threads.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
                 LOG.warn("Requests are still being handled after {} ms: going on without them", CLOSE_TIMEOUT_MS);

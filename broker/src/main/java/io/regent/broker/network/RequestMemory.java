@@ -5,11 +5,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the heap that received requests of all connections take until they are handled, so that producers cannot fill
+ * Limits the heap that received requests of one traffic class take until they are handled, so that producers cannot fill
  * the heap while a disk stalls.
  *
  * <p>Any thread may call it; it never blocks. While the limit is reached, connections that already hold a large request
- * are not read. Small requests, such as heartbeats, follower fetches and the controller's requests, still get through.
+ * are not read. Small requests, such as heartbeats, still get through.
  */
 final class RequestMemory {
     /** A connection that waits for memory. */

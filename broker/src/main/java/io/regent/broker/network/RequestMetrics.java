@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
@@ -21,6 +20,7 @@ final class RequestMetrics implements AutoCloseable {
     private static final String RATE = "RequestsPerSec";
     private static final String ERRORS = "ErrorsPerSec";
     private static final String QUEUE_SIZE = "RequestQueueSize";
+    private static final String RESPONSE_QUEUE_SIZE = "ResponseQueueSize";
 
     private record Kind(String request, short version) {}
 
@@ -32,8 +32,9 @@ final class RequestMetrics implements AutoCloseable {
     private final Map<Failure, Meter> errors = new ConcurrentHashMap<>();
     private final Map<String, Durations> durations = new ConcurrentHashMap<>();
 
-    void registerQueueSize(RequestDispatcher dispatcher) {
-        channel.newGauge(QUEUE_SIZE, dispatcher::queued);
+    void registerQueueSizes(Dispatchers dispatchers, OpenConnections connections) {
+        channel.newGauge(RESPONSE_QUEUE_SIZE, connections::queuedResponses);
+        channel.newGauge(QUEUE_SIZE, dispatchers::queued);
     }
 
     /** Called when the response, if there is one, has been written to the socket. */
@@ -43,9 +44,9 @@ final class RequestMetrics implements AutoCloseable {
         for (String name : namesOf(request)) {
             rates.computeIfAbsent(new Kind(name, request.header().apiVersion()), this::newRate)
                     .mark();
-            durations.computeIfAbsent(name, Durations::new).update(times);
+            durations.computeIfAbsent(name, Durations::new).update(times, exchange.frameBytes());
         }
-        AbstractResponse response = exchange.response();
+        EncodedResponse response = exchange.response();
         if (response != null) {
             response.errorCounts()
                     .forEach((error, count) -> errors.computeIfAbsent(
@@ -86,7 +87,7 @@ final class RequestMetrics implements AutoCloseable {
         return tags;
     }
 
-    /** Where the time of one type of requests goes. */
+    /** Where the time of one type of requests goes, and how large they are. */
     private final class Durations {
         private final Map<String, String> tags;
         private final Histogram queued;
@@ -96,6 +97,7 @@ final class RequestMetrics implements AutoCloseable {
         private final Histogram responseQueued;
         private final Histogram sending;
         private final Histogram total;
+        private final Histogram bytes;
 
         Durations(String request) {
             tags = Map.of("request", request);
@@ -106,13 +108,15 @@ final class RequestMetrics implements AutoCloseable {
             responseQueued = histogram("ResponseQueueTimeMs");
             sending = histogram("ResponseSendTimeMs");
             total = histogram("TotalTimeMs");
+            bytes = histogram("RequestBytes");
         }
 
         private Histogram histogram(String name) {
             return requests.newHistogram(name, true, tags);
         }
 
-        void update(RequestTimes times) {
+        void update(RequestTimes times, int requestBytes) {
+            bytes.update(requestBytes);
             queued.update(toMs(times.queued()));
             local.update(toMs(times.local()));
             remote.update(toMs(times.remote()));
@@ -134,7 +138,8 @@ final class RequestMetrics implements AutoCloseable {
                     "ThrottleTimeMs",
                     "ResponseQueueTimeMs",
                     "ResponseSendTimeMs",
-                    "TotalTimeMs")) {
+                    "TotalTimeMs",
+                    "RequestBytes")) {
                 requests.removeMetric(name, tags);
             }
         }
@@ -146,5 +151,6 @@ final class RequestMetrics implements AutoCloseable {
         errors.keySet().forEach(failure -> requests.removeMetric(ERRORS, tags(failure)));
         durations.values().forEach(Durations::remove);
         channel.removeMetric(QUEUE_SIZE);
+        channel.removeMetric(RESPONSE_QUEUE_SIZE);
     }
 }

@@ -1,17 +1,13 @@
 package io.regent.broker.network;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.SocketChannelConfig;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.Future;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -21,8 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RequestServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RequestServer.class);
-    private static final long SHUTDOWN_TIMEOUT_MS = 5_000;
+    private static final long SHUTDOWN_TIMEOUT_MS = ListenerThreads.SHUTDOWN_TIMEOUT_MS;
     private static final long IDLE_INTERVAL_MS = 1_000;
     private static final int ALLOCATOR_PAGE_BYTES = 8192;
     /**
@@ -45,27 +43,20 @@ public final class RequestServer implements AutoCloseable {
     private static final int ALLOCATOR_MAX_ORDER = 6;
 
     /** A quarter, since a frame's array is copied as it grows and may for a moment take nearly twice its size. */
-    private static final int UNFINISHED_SHARE_OF_HEAP = 4;
+    private static final int TRANSFERS_SHARE_OF_HEAP = 4;
 
-    /** Limits complete requests to an eighth of the heap where queued.max.request.bytes sets no limit. */
-    private static final int REQUESTS_SHARE_OF_HEAP = 8;
-
-    private final NetworkSettings settings;
     private final SocketTransport transport;
     private final ConnectionQuotas quotas;
-    /** Each listener has its own threads: reading old segments for clients must not delay requests of brokers. */
-    private final Map<ListenerName, EventLoopGroup> loops = new LinkedHashMap<>();
-
+    private final Map<ListenerName, ListenerThreads> threads = new LinkedHashMap<>();
     private final PooledByteBufAllocator allocator;
     private final RequestMetrics metrics = new RequestMetrics();
     private final IdleMetrics idle = new IdleMetrics();
-    private final UnfinishedFrames unfinished =
-            new UnfinishedFrames(Runtime.getRuntime().maxMemory() / UNFINISHED_SHARE_OF_HEAP);
-    private final RequestMemory memory;
+    private final SlowTransfers transfers;
     private final Map<ListenerName, Channel> bound = new LinkedHashMap<>();
-    private final ChannelGroup connections;
-    private volatile RequestDispatcher dispatcher;
-    private volatile int ioThreads;
+    private final OpenConnections connections = new OpenConnections();
+    private final AtomicLong connectionNumber = new AtomicLong();
+    private volatile NetworkSettings settings;
+    private volatile Dispatchers dispatchers;
     private volatile TrafficLimits limits = TrafficLimits.NONE;
 
     public RequestServer(NetworkSettings settings) {
@@ -73,26 +64,17 @@ public final class RequestServer implements AutoCloseable {
     }
 
     RequestServer(NetworkSettings settings, SocketTransport transport) {
-        this.settings = settings;
-        this.transport = transport;
-        this.memory = new RequestMemory(
-                settings.queuedMaxRequestBytes() > 0
-                        ? settings.queuedMaxRequestBytes()
-                        : Runtime.getRuntime().maxMemory() / REQUESTS_SHARE_OF_HEAP);
-        this.quotas = new ConnectionQuotas(settings);
-        this.ioThreads = settings.numIoThreads();
-        for (Endpoint endpoint : settings.listeners()) {
-            loops.put(new ListenerName(endpoint.listenerName().orElseThrow()), newLoops());
-        }
-        this.connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-        this.allocator = allocator(settings.numNetworkThreads());
+        this(settings, transport, new SlowTransfers(Runtime.getRuntime().maxMemory() / TRANSFERS_SHARE_OF_HEAP));
     }
 
-    private EventLoopGroup newLoops() {
-        return new MultiThreadIoEventLoopGroup(
-                settings.numNetworkThreads(),
-                idle.watching(new DefaultThreadFactory("network", true)),
-                transport.ioHandlers().get());
+    RequestServer(NetworkSettings settings, SocketTransport transport, SlowTransfers transfers) {
+        this.settings = settings;
+        this.transport = transport;
+        this.transfers = transfers;
+        this.quotas = new ConnectionQuotas(settings);
+        settings.listeners()
+                .forEach(listener -> threads.put(listener.name(), new ListenerThreads(listener, transport, idle)));
+        this.allocator = allocator(settings.numNetworkThreads());
     }
 
     private static PooledByteBufAllocator allocator(int threads) {
@@ -106,9 +88,11 @@ public final class RequestServer implements AutoCloseable {
      * @throws KafkaException naming the listener and the address that cannot be bound; no listener stays bound then
      */
     public void bind() {
-        for (Endpoint endpoint : settings.listeners()) {
-            ListenerName name = new ListenerName(endpoint.listenerName().orElseThrow());
-            ChannelFuture future = bootstrap(name).bind(addressOf(endpoint)).awaitUninterruptibly();
+        for (ListenerSettings listener : settings.listeners()) {
+            ListenerName name = listener.name();
+            Endpoint endpoint = listener.endpoint();
+            ChannelFuture future =
+                    listeningSocket(name).bind(addressOf(endpoint)).awaitUninterruptibly();
             if (!future.isSuccess()) {
                 close();
                 String where = "Listener " + name.value() + " cannot bind to " + describe(endpoint) + ": ";
@@ -134,43 +118,45 @@ public final class RequestServer implements AutoCloseable {
 
     /** How many connections a listener has now. */
     public int connections(ListenerName listener) {
-        int port = boundPort(listener);
-        return (int) connections.stream()
-                .filter(channel -> channel.localAddress() instanceof InetSocketAddress local && local.getPort() == port)
-                .count();
+        return connections.count(listener);
     }
 
-    /** Sets the limits of connections that are opened from now on. */
+    /** Shows the connections of each listener in these metrics. */
+    public void measureIn(Metrics sensors) {
+        threads.keySet().forEach(listener -> connections.measure(listener, sensors));
+    }
+
+    /** Sets the quotas; before {@link #serve}. */
     public void limitTraffic(TrafficLimits newLimits) {
         limits = newLimits;
     }
 
     /** Starts to accept connections and to handle their requests. */
-    public void serve(RequestHandler handler) {
-        dispatcher = new RequestDispatcher(handler, settings);
-        dispatcher.resize(ioThreads);
-        metrics.registerQueueSize(dispatcher);
-        var unused = loops.values()
+    public synchronized void serve(RequestHandler handler) {
+        dispatchers = new Dispatchers(handler, settings);
+        metrics.registerQueueSizes(dispatchers, connections);
+        var unused = threads.values()
                 .iterator()
                 .next()
+                .acceptor()
                 .scheduleAtFixedRate(
-                        () -> idle.measure(dispatcher.busyNanos(), ioThreads),
+                        () -> idle.measure(dispatchers.busyNanos(), settings.numIoThreads()),
                         IDLE_INTERVAL_MS,
                         IDLE_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);
-        bound.values().forEach(channel -> channel.config().setAutoRead(true));
+        bound.forEach((name, socket) -> socket.pipeline()
+                .addLast(new Acceptor(
+                        name, () -> settings, quotas, limits, channel -> open(settings.listener(name), channel))));
     }
 
-    /**
-     * Applies the settings that can change at run time: num.io.threads and the connection limits. Any thread may call
-     * it.
-     */
-    public void reconfigure(NetworkSettings altered) {
-        quotas.configure(altered.connectionLimits());
-        ioThreads = altered.numIoThreads();
-        RequestDispatcher serving = dispatcher;
-        if (serving != null) {
-            serving.resize(ioThreads);
+    /** Applies the settings that can change at run time: numbers of threads and limits of connections. Any thread may call it. */
+    public synchronized void reconfigure(NetworkSettings altered) {
+        settings = altered;
+        quotas.configure(altered);
+        connections.closeBeyond(altered.connectionLimits().maxConnections());
+        threads.forEach((name, own) -> own.resize(altered.listener(name).networkThreads()));
+        if (dispatchers != null) {
+            dispatchers.resize(altered.numIoThreads());
         }
     }
 
@@ -179,44 +165,80 @@ public final class RequestServer implements AutoCloseable {
         return allocator.metric().usedDirectMemory();
     }
 
-    /** Heap of the requests that are not handled yet. */
+    /** Heap of the clients' requests that are not handled yet. */
     long requestBytes() {
-        return memory.heldBytes();
+        return dispatchers.of(TrafficClass.CLIENTS).memory().heldBytes();
     }
 
-    private ServerBootstrap bootstrap(ListenerName name) {
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(loops.get(name))
-                .channel(transport.serverChannel())
-                .option(ChannelOption.SO_BACKLOG, settings.socketListenBacklogSize())
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .option(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.ALLOCATOR, allocator)
-                .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, OutboundSizeEstimator.ESTIMATOR)
-                .childHandler(new ConnectionInitializer(
-                        name, this::newConnection, quotas, connections, this::connectionThrottleMs, settings));
-        // -1 leaves the buffer's size to the operating system.
-        if (settings.socketSendBufferBytes() > 0) {
-            bootstrap.childOption(ChannelOption.SO_SNDBUF, settings.socketSendBufferBytes());
-        }
+    private Channel listeningSocket(ListenerName name) {
+        Channel socket = transport.serverChannel().get();
+        socket.config().setAutoRead(false);
+        socket.config().setOption(ChannelOption.SO_BACKLOG, settings.socketListenBacklogSize());
+        socket.config().setOption(ChannelOption.SO_REUSEADDR, true);
+        // Connections inherit it. -1 leaves a buffer's size to the operating system.
         if (settings.socketReceiveBufferBytes() > 0) {
-            bootstrap.option(ChannelOption.SO_RCVBUF, settings.socketReceiveBufferBytes());
-            bootstrap.childOption(ChannelOption.SO_RCVBUF, settings.socketReceiveBufferBytes());
+            socket.config().setOption(ChannelOption.SO_RCVBUF, settings.socketReceiveBufferBytes());
         }
-        return bootstrap;
+        return threads.get(name)
+                .acceptor()
+                .register(socket)
+                .syncUninterruptibly()
+                .channel();
     }
 
-    private int connectionThrottleMs(InetAddress address) {
-        return limits.connectionThrottleMs(address);
+    /** Starts to serve a connection that has its place in the quotas. */
+    private void open(ListenerSettings listener, SocketChannel channel) {
+        InetAddress peer = channel.remoteAddress().getAddress();
+        Connection connection;
+        try {
+            connection = new Connection(
+                    decoder(listener, channel),
+                    dispatchers,
+                    metrics,
+                    transfers,
+                    limits,
+                    settings.socketRequestMaxBytes());
+            configure(channel);
+            channel.pipeline().addLast(connection);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.warn("Closing a new connection from {}: {}", peer, e.toString());
+            Acceptor.close(channel);
+            quotas.release(listener.name(), peer);
+            return;
+        }
+        threads.get(listener.name()).register(channel);
+        connections.add(channel, listener, connection);
+        var unused = channel.closeFuture().addListener(closed -> quotas.release(listener.name(), peer));
+        connections.closeBeyond(settings.connectionLimits().maxConnections());
     }
 
-    private Connection newConnection(ListenerName listener, String connectionId, InetSocketAddress peer) {
-        boolean privileged = listener.equals(settings.interBrokerListener());
-        RequestDecoder decoder = new RequestDecoder(connectionId, peer, listener, privileged);
-        return new Connection(
-                decoder, dispatcher, metrics, unfinished, memory, limits, settings.socketRequestMaxBytes());
+    private void configure(SocketChannel channel) {
+        SocketChannelConfig config = channel.config();
+        config.setTcpNoDelay(true)
+                .setKeepAlive(true)
+                .setAllocator(allocator)
+                .setMessageSizeEstimator(OutboundSizeEstimator.ESTIMATOR);
+        if (settings.socketSendBufferBytes() > 0) {
+            config.setSendBufferSize(settings.socketSendBufferBytes());
+        }
+        if (settings.connectionsMaxIdleMs() > 0) {
+            channel.pipeline()
+                    .addLast(new IdleStateHandler(true, 0, 0, settings.connectionsMaxIdleMs(), TimeUnit.MILLISECONDS));
+        }
+    }
+
+    /** The connection's id has Kafka's format: local address, remote address and a number. */
+    private RequestDecoder decoder(ListenerSettings listener, SocketChannel channel) {
+        InetSocketAddress local = channel.localAddress();
+        InetSocketAddress peer = channel.remoteAddress();
+        String id = local.getAddress().getHostAddress() + ":" + local.getPort() + "-"
+                + peer.getAddress().getHostAddress() + ":" + peer.getPort() + "-" + connectionNumber.getAndIncrement();
+        return new RequestDecoder(
+                id,
+                peer,
+                listener.name(),
+                listener.interBroker(),
+                listener.principals().of(peer.getAddress()));
     }
 
     private static InetSocketAddress addressOf(Endpoint endpoint) {
@@ -236,13 +258,13 @@ public final class RequestServer implements AutoCloseable {
 
     /** Runs the task on every thread that serves connections. While it blocks, new connections wait in the kernel. */
     public void executeOnNetworkThreads(Runnable task) {
-        loops.values().forEach(group -> group.forEach(loop -> loop.execute(task)));
+        threads.values().forEach(own -> own.executeOnEach(task));
     }
 
     /** Releases the ports and closes all connections at once, without answering the requests being handled. */
     public void disconnect() {
         releasePorts();
-        connections.close().awaitUninterruptibly(SHUTDOWN_TIMEOUT_MS);
+        threads.values().forEach(ListenerThreads::closeConnections);
     }
 
     private void releasePorts() {
@@ -253,13 +275,12 @@ public final class RequestServer implements AutoCloseable {
     @Override
     public void close() {
         releasePorts();
-        if (dispatcher != null) {
-            dispatcher.close();
+        if (dispatchers != null) {
+            dispatchers.close();
         }
-        connections.close().awaitUninterruptibly(SHUTDOWN_TIMEOUT_MS);
+        threads.values().forEach(ListenerThreads::closeConnections);
         List<Future<?>> ends = new ArrayList<>();
-        loops.values()
-                .forEach(group -> ends.add(group.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)));
+        threads.values().forEach(own -> ends.addAll(own.shutDown()));
         ends.forEach(end -> end.awaitUninterruptibly(SHUTDOWN_TIMEOUT_MS));
         metrics.close();
         idle.close();

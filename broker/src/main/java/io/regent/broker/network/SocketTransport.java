@@ -12,16 +12,15 @@ import java.util.function.Supplier;
 /**
  * Netty's transport: native epoll where there is one, else the JDK's NIO. Immutable.
  */
-record SocketTransport(
-        String name, Supplier<IoHandlerFactory> ioHandlers, Class<? extends ServerChannel> serverChannel) {
+record SocketTransport(String name, Supplier<IoHandlerFactory> ioHandlers, Supplier<ServerChannel> serverChannel) {
     static final SocketTransport NIO =
-            new SocketTransport("nio", NioIoHandler::newFactory, NioServerSocketChannel.class);
+            new SocketTransport("nio", NioIoHandler::newFactory, NioServerSocketChannel::new);
 
     static SocketTransport preferred() {
         return Epoll.isAvailable() ? epoll() : NIO;
     }
 
     static SocketTransport epoll() {
-        return new SocketTransport("epoll", EpollIoHandler::newFactory, EpollServerSocketChannel.class);
+        return new SocketTransport("epoll", EpollIoHandler::newFactory, EpollServerSocketChannel::new);
     }
 }

@@ -1,8 +1,8 @@
 package io.regent.broker.network;
 
 import java.net.InetAddress;
-import java.util.Optional;
-import org.apache.kafka.common.requests.AbstractResponse;
+import java.util.OptionalInt;
+import org.apache.kafka.common.network.ListenerName;
 
 /**
  * Decides how long to throttle clients that exceed their quotas. Any thread may call it; it never blocks.
@@ -25,9 +25,13 @@ public interface TrafficLimits {
      * A request that is being answered.
      *
      * @param handledNanos how long a handler thread worked on it
-     * @param answer empty where the request gets no response
      */
-    record ServedRequest(Request request, int requestBytes, long handledNanos, Optional<AbstractResponse> answer) {}
+    record ServedRequest(Request request, int requestBytes, long handledNanos) {}
+
+    /** Whether a client gets what it requested, and how long it has to pause. */
+    record Verdict(boolean admitted, int throttleMs) {
+        public static final Verdict WITHIN_QUOTA = new Verdict(true, 0);
+    }
 
     /** Counts a request, and returns how long to stop reading from its connection, in ms. Called once per request. */
     int throttleMs(ServedRequest served);
@@ -35,6 +39,29 @@ public interface TrafficLimits {
     /** How many bytes of records the response may have, so that the throttle time after it stays short enough. */
     default int maxRecordBytes(Request request) {
         return Integer.MAX_VALUE;
+    }
+
+    /** Counts the records that were read for a Fetch, if they may be sent. */
+    default Verdict admitRecords(Request request, long bytes) {
+        return Verdict.WITHIN_QUOTA;
+    }
+
+    default boolean hasMutationQuota(Request request) {
+        return false;
+    }
+
+    /** Counts partitions that a request creates or deletes, if it may. */
+    default Verdict admitMutation(Request request, int partitions) {
+        return Verdict.WITHIN_QUOTA;
+    }
+
+    /**
+     * Counts a new connection, and returns how long it has to wait, in ms.
+     *
+     * @param brokerPerSecond the limit of all listeners together; empty if this one does not count for it
+     */
+    default int acceptDelayMs(ListenerName listener, int listenerPerSecond, OptionalInt brokerPerSecond) {
+        return 0;
     }
 
     /** How long to hold a new connection from this address before closing it, in ms; 0 admits it. */

@@ -2,61 +2,63 @@ package io.regent.broker.quota;
 
 import io.regent.broker.network.Request;
 import io.regent.broker.network.TrafficLimits;
+import io.regent.broker.network.TrafficLimits.ServedRequest;
+import io.regent.broker.network.TrafficLimits.Verdict;
+import io.regent.broker.quota.QuotaSource.Limit;
 import java.net.InetAddress;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.metrics.stats.Avg;
+import org.apache.kafka.common.metrics.stats.Rate;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Sanitizer;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.config.QuotaConfigs;
+import org.apache.kafka.server.quota.ClientQuotaCallback;
 
 /**
  * Enforces the quotas of users, client ids and addresses: bytes produced and fetched per second, share of the request
- * threads' time, and new connections per second (KIP-13, KIP-55, KIP-124, KIP-612).
+ * threads' time, partitions created or deleted, and new connections per second (KIP-13, KIP-55, KIP-124, KIP-599, KIP-612).
  *
  * <p>Any thread may call it. Requests of other brokers, such as follower fetches, are never throttled.
  */
 public final class ClientQuotas implements TrafficLimits {
     private static final double PERCENT_PER_NANO = 100.0 / 1_000_000_000;
 
-    /** A measured rate, and the configuration key of its limit. */
-    private enum Kind {
-        PRODUCE("Produce", "byte-rate", QuotaConfigs.PRODUCER_BYTE_RATE_OVERRIDE_CONFIG),
-        FETCH("Fetch", "byte-rate", QuotaConfigs.CONSUMER_BYTE_RATE_OVERRIDE_CONFIG),
-        REQUEST("Request", "request-time", QuotaConfigs.REQUEST_PERCENTAGE_OVERRIDE_CONFIG);
+    /** The first versions whose clients know THROTTLING_QUOTA_EXCEEDED. Older ones are served, and pause afterwards. */
+    private static final Map<ApiKeys, Integer> FIRST_WITH_REFUSAL =
+            Map.of(ApiKeys.CREATE_TOPICS, 6, ApiKeys.CREATE_PARTITIONS, 3, ApiKeys.DELETE_TOPICS, 5);
 
-        private final String group;
-        private final String metric;
-        private final String key;
-
-        Kind(String group, String metric, String key) {
-            this.group = group;
-            this.metric = metric;
-            this.key = key;
-        }
-    }
-
-    private final Metrics metrics;
     private final RateLimits rates;
-    private final Map<QuotaEntity, Map<Kind, Double>> clients = new ConcurrentHashMap<>();
+    private final RateLimits mutations;
+    private final QuotaSource source;
     private final Map<InetAddress, Double> addresses = new ConcurrentHashMap<>();
     private volatile OptionalDouble anyAddress = OptionalDouble.empty();
 
-    /**
-     * @param samples quota.window.num
-     * @param windowSeconds quota.window.size.seconds
-     */
-    public ClientQuotas(Metrics metrics, Time time, int samples, int windowSeconds) {
-        this.metrics = metrics;
-        this.rates = new RateLimits(metrics, time, samples, windowSeconds);
+    /** @param callback client.quota.callback.class */
+    public ClientQuotas(Metrics metrics, Time time, AbstractConfig config, Optional<ClientQuotaCallback> callback) {
+        this.rates = new RateLimits(
+                metrics,
+                time,
+                config.getInt(QuotaConfigs.NUM_QUOTA_SAMPLES_CONFIG),
+                config.getInt(QuotaConfigs.QUOTA_WINDOW_SIZE_SECONDS_CONFIG));
+        this.mutations = new RateLimits(
+                metrics,
+                time,
+                config.getInt(QuotaConfigs.NUM_CONTROLLER_QUOTA_SAMPLES_CONFIG),
+                config.getInt(QuotaConfigs.CONTROLLER_QUOTA_WINDOW_SIZE_SECONDS_CONFIG));
+        this.source = callback.<QuotaSource>map(CallbackQuotas::new).orElseGet(ConfiguredQuotas::new);
     }
 
     /**
@@ -81,17 +83,13 @@ public final class ClientQuotas implements TrafficLimits {
     }
 
     private void set(QuotaEntity entity, Map<String, String> quotas) {
-        Map<Kind, Double> limits = new EnumMap<>(Kind.class);
-        for (Kind kind : Kind.values()) {
+        Map<QuotaKind, Double> limits = new EnumMap<>(QuotaKind.class);
+        for (QuotaKind kind : QuotaKind.values()) {
             if (quotas.containsKey(kind.key)) {
                 limits.put(kind, Double.valueOf(quotas.get(kind.key)));
             }
         }
-        if (limits.isEmpty()) {
-            clients.remove(entity);
-        } else {
-            clients.put(entity, limits);
-        }
+        source.set(entity, limits);
     }
 
     /** Limits the new connections per second of an address; an empty address sets the default of all addresses. */
@@ -108,77 +106,97 @@ public final class ClientQuotas implements TrafficLimits {
     @Override
     public int throttleMs(ServedRequest served) {
         Request request = served.request();
-        if (clients.isEmpty() || isOfBroker(request)) {
-            return 0;
+        if (request.body() instanceof ProduceRequest produce) {
+            int forBytesMs = limit(QuotaKind.PRODUCE, request)
+                    .map(limit ->
+                            shown(limit, rates.throttleMs(limit.metric(), limit.perSecond(), served.requestBytes())))
+                    .orElse(0);
+            return produce.acks() == 0 ? forBytesMs : Math.max(forBytesMs, throttleForTimeMs(served));
         }
-        // A group member throttled beyond its session timeout is removed from its group, and rejoins with yet more
-        // requests.
-        int durationMs =
-                Math.min(rates.windowMs(), throttleMs(Kind.REQUEST, request, served.handledNanos() * PERCENT_PER_NANO));
-        if (request.apiKey() == ApiKeys.PRODUCE) {
-            durationMs = Math.max(durationMs, throttleMs(Kind.PRODUCE, request, served.requestBytes()));
-        }
-        Optional<AbstractResponse> answer = served.answer();
-        if (answer.isPresent() && answer.get() instanceof FetchResponse fetched) {
-            durationMs = Math.max(durationMs, throttleMs(Kind.FETCH, request, recordBytes(fetched)));
-        }
-        return durationMs;
+        return throttleForTimeMs(served);
     }
 
-    private static boolean isOfBroker(Request request) {
-        return request.apiKey().clusterAction
-                || (request.body() instanceof FetchRequest fetch && fetch.isFromFollower());
-    }
-
-    private static double recordBytes(FetchResponse response) {
-        return response.data().responses().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .mapToDouble(FetchResponse::recordsSize)
-                .sum();
-    }
-
-    /**
-     * What the quota allows in one window. After more, the throttle time would exceed the time that rates are
-     * remembered.
-     */
-    @Override
-    public int maxRecordBytes(Request request) {
-        if (clients.isEmpty() || isOfBroker(request)) {
-            return Integer.MAX_VALUE;
-        }
-        return limit(Kind.FETCH, request)
-                .map(limit ->
-                        (int) Math.min(Integer.MAX_VALUE, Math.max(1, limit.perSecond() * rates.windowMs() / 1_000)))
-                .orElse(Integer.MAX_VALUE);
-    }
-
-    private record Limit(QuotaEntity sharing, double perSecond) {}
-
-    /** The quota that applies to the request's sender, if there is one. */
-    private Optional<Limit> limit(Kind kind, Request request) {
-        String user = request.context().principal.getName();
-        String clientId = Optional.ofNullable(request.header().clientId()).orElse("");
-        for (QuotaEntity entity : QuotaEntity.precedence(user, clientId)) {
-            Double limit = clients.getOrDefault(entity, Map.of()).get(kind);
-            if (limit != null) {
-                return Optional.of(new Limit(entity.sharedBy(user, clientId), limit));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private int throttleMs(Kind kind, Request request, double value) {
-        return limit(kind, request)
-                .map(limit -> throttleMs(kind, limit.sharing(), limit.perSecond(), value))
+    /** At most one window: a member that is throttled beyond its session timeout rejoins its group with yet more requests. */
+    private int throttleForTimeMs(ServedRequest served) {
+        double percent = served.handledNanos() * PERCENT_PER_NANO;
+        return limit(QuotaKind.REQUEST, served.request())
+                .map(limit -> shown(
+                        limit,
+                        Math.min(rates.windowMs(), rates.throttleMs(limit.metric(), limit.perSecond(), percent))))
                 .orElse(0);
     }
 
-    private int throttleMs(Kind kind, QuotaEntity sharing, double perSecond, double value) {
-        Map<String, String> tags = new LinkedHashMap<>();
-        tags.put("user", Sanitizer.sanitize(sharing.user().orElse("")));
-        tags.put("client-id", sharing.clientId().orElse(""));
-        return rates.throttleMs(
-                metrics.metricName(kind.metric, kind.group, "Measured against " + kind.key, tags), perSecond, value);
+    /** What the quota allows in one window, so that a consumer of a backlog gets its records evenly. */
+    @Override
+    public int maxRecordBytes(Request request) {
+        return limit(QuotaKind.FETCH, request)
+                .map(limit -> (int) Math.max(1, limit.perSecond() * rates.windowMs() / 1_000))
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    @Override
+    public Verdict admitRecords(Request request, long bytes) {
+        return limit(QuotaKind.FETCH, request)
+                .map(limit -> shown(limit, rates.admit(limit.metric(), limit.perSecond(), (double) bytes)))
+                .orElse(Verdict.WITHIN_QUOTA);
+    }
+
+    @Override
+    public boolean hasMutationQuota(Request request) {
+        return limit(QuotaKind.MUTATION, request).isPresent();
+    }
+
+    @Override
+    public Verdict admitMutation(Request request, int partitions) {
+        return limit(QuotaKind.MUTATION, request)
+                .map(limit -> admitMutation(limit, request.header(), partitions))
+                .orElse(Verdict.WITHIN_QUOTA);
+    }
+
+    /** Topics that are created on first use count, but do not delay the request that names them. */
+    private Verdict admitMutation(Limit limit, RequestHeader header, int partitions) {
+        boolean onFirstUse = !FIRST_WITH_REFUSAL.containsKey(header.apiKey());
+        boolean strict = !onFirstUse && header.apiVersion() >= FIRST_WITH_REFUSAL.get(header.apiKey());
+        Verdict verdict = mutations.takeTokens(limit.metric(), limit.perSecond(), partitions, strict);
+        mutations.show(limit.metric("mutation-rate"), Rate::new, verdict.admitted() ? partitions : 0);
+        return onFirstUse ? Verdict.WITHIN_QUOTA : shown(limit, verdict);
+    }
+
+    /** The quota that applies to the request's sender, if there is one. */
+    private Optional<Limit> limit(QuotaKind kind, Request request) {
+        return request.isFromBroker()
+                ? Optional.empty()
+                : source.limit(
+                        kind,
+                        request.context().principal,
+                        Objects.toString(request.header().clientId(), ""));
+    }
+
+    private Verdict shown(Limit limit, Verdict verdict) {
+        return new Verdict(verdict.admitted(), shown(limit, verdict.throttleMs()));
+    }
+
+    /** Adds a throttle time to the client's metric, and returns it. */
+    private int shown(Limit limit, int throttleMs) {
+        if (throttleMs > 0) {
+            rates.show(limit.metric("throttle-time"), Avg::new, throttleMs);
+        }
+        return throttleMs;
+    }
+
+    @Override
+    public int acceptDelayMs(ListenerName listener, int listenerPerSecond, OptionalInt brokerPerSecond) {
+        Map<String, String> tags = Map.of("listener", listener.value());
+        int forListenerMs = rates.throttleMs(socketMetric("connection-accept-rate", tags), listenerPerSecond, 1);
+        int forBrokerMs = brokerPerSecond.isEmpty()
+                ? 0
+                : rates.throttleMs(
+                        socketMetric("broker-connection-accept-rate", Map.of()), brokerPerSecond.getAsInt(), 1);
+        int delayMs = Math.min(rates.windowMs(), Math.max(forListenerMs, forBrokerMs));
+        if (delayMs > 0) {
+            rates.show(socketMetric("connection-accept-throttle-time", tags), Avg::new, delayMs);
+        }
+        return delayMs;
     }
 
     @Override
@@ -188,14 +206,11 @@ public final class ClientQuotas implements TrafficLimits {
         if (limit.isEmpty()) {
             return 0;
         }
-        int refusalMs = rates.refusalMs(
-                metrics.metricName(
-                        "connection-accept-rate",
-                        "socket-server-metrics",
-                        "Measured against " + QuotaConfigs.IP_CONNECTION_RATE_OVERRIDE_CONFIG,
-                        Map.of("ip", address.getHostAddress())),
-                limit.getAsDouble(),
-                1);
-        return Math.min(rates.windowMs(), refusalMs);
+        MetricName rate = socketMetric("connection-accept-rate", Map.of("ip", address.getHostAddress()));
+        return Math.min(rates.windowMs(), rates.refusalMs(rate, limit.getAsDouble(), 1));
+    }
+
+    private static MetricName socketMetric(String name, Map<String, String> tags) {
+        return new MetricName(name, "socket-server-metrics", "Measured for the limits of new connections", tags);
     }
 }

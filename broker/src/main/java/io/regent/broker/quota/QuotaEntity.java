@@ -1,13 +1,15 @@
 package io.regent.broker.quota;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.server.quota.ClientQuotaEntity;
 
 /**
  * What a quota applies to: a user, a client id, or a client id of a user. {@link #DEFAULT} stands for all users or
  * client ids without a quota of their own. Immutable; names are not sanitized.
  */
-record QuotaEntity(Optional<String> user, Optional<String> clientId) {
+record QuotaEntity(Optional<String> user, Optional<String> clientId) implements ClientQuotaEntity {
     /** A name that no user or client can have, as in Kafka's znodes. */
     static final String DEFAULT = "<default>";
 
@@ -41,5 +43,18 @@ record QuotaEntity(Optional<String> user, Optional<String> clientId) {
      */
     QuotaEntity sharedBy(String actualUser, String actualClientId) {
         return new QuotaEntity(user.map(any -> actualUser), clientId.map(any -> actualClientId));
+    }
+
+    private record Part(String name, ClientQuotaEntity.ConfigEntityType entityType)
+            implements ClientQuotaEntity.ConfigEntity {}
+
+    @Override
+    public List<ClientQuotaEntity.ConfigEntity> configEntities() {
+        List<ClientQuotaEntity.ConfigEntity> parts = new ArrayList<>();
+        user.ifPresent(name -> parts.add(
+                new Part(name, name.equals(DEFAULT) ? ConfigEntityType.DEFAULT_USER : ConfigEntityType.USER)));
+        clientId.ifPresent(name -> parts.add(new Part(
+                name, name.equals(DEFAULT) ? ConfigEntityType.DEFAULT_CLIENT_ID : ConfigEntityType.CLIENT_ID)));
+        return parts;
     }
 }

@@ -1,15 +1,19 @@
 package io.regent.broker.quota;
 
+import io.regent.broker.network.TrafficLimits.Verdict;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.KafkaMetric;
+import org.apache.kafka.common.metrics.MeasurableStat;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.Quota;
 import org.apache.kafka.common.metrics.QuotaViolationException;
 import org.apache.kafka.common.metrics.Sensor;
 import org.apache.kafka.common.metrics.stats.Rate;
+import org.apache.kafka.common.metrics.stats.TokenBucket;
 import org.apache.kafka.common.utils.Time;
 
 /**
@@ -26,8 +30,7 @@ final class RateLimits {
     private final int windowSeconds;
 
     /**
-     * @param samples quota.window.num
-     * @param windowSeconds quota.window.size.seconds
+     * @param samples over how many windows rates are measured
      */
     RateLimits(Metrics metrics, Time time, int samples, int windowSeconds) {
         this.metrics = metrics;
@@ -45,17 +48,15 @@ final class RateLimits {
      *
      * @param name of the rate; its tags identify the user, client id or address
      * @param perSecond the current limit
-     * @return how long until the rate falls to the limit, in ms; at most the time that the rate is remembered
+     * @return how long until the rate falls to the limit, in ms
      */
     int throttleMs(MetricName name, double perSecond, double value) {
-        return excessMs(sensor(name, perSecond), value, time.milliseconds());
+        return excessMs(sensor(name, perSecond, Rate::new), value, time.milliseconds());
     }
 
-    /**
-     * As {@link #throttleMs}, but {@code value} does not count when the limit is exceeded, since it is then refused.
-     */
+    /** As {@link #throttleMs}, but {@code value} does not count when the limit is exceeded, since it is then refused. */
     int refusalMs(MetricName name, double perSecond, double value) {
-        Sensor sensor = sensor(name, perSecond);
+        Sensor sensor = sensor(name, perSecond, Rate::new);
         long nowMs = time.milliseconds();
         int excessMs = excessMs(sensor, value, nowMs);
         if (excessMs > 0) {
@@ -64,24 +65,56 @@ final class RateLimits {
         return excessMs;
     }
 
-    private int excessMs(Sensor sensor, double value, long nowMs) {
+    /** As {@link #refusalMs}, but a value that could never fit is admitted while the rate is within the limit. */
+    Verdict admit(MetricName name, double perSecond, double value) {
+        boolean canFit = value <= perSecond * (samples - 1) * windowSeconds;
+        int refusalMs = refusalMs(name, perSecond, canFit ? value : 0);
+        if (refusalMs > 0) {
+            return new Verdict(false, refusalMs);
+        }
+        return new Verdict(true, canFit ? 0 : throttleMs(name, perSecond, value));
+    }
+
+    /**
+     * Takes tokens from a bucket that holds those of all windows, and may be overdrawn.
+     *
+     * @param strict whether to refuse while it is overdrawn; otherwise the client pauses until it is not
+     */
+    synchronized Verdict takeTokens(MetricName name, double perSecond, int tokens, boolean strict) {
+        Sensor bucket = sensor(name, perSecond, TokenBucket::new);
+        long nowMs = time.milliseconds();
+        int overdrawnMs = excessMs(bucket, 0, nowMs);
+        if (strict && overdrawnMs > 0) {
+            return new Verdict(false, overdrawnMs);
+        }
+        int throttleMs = excessMs(bucket, tokens, nowMs);
+        return new Verdict(true, strict ? 0 : throttleMs);
+    }
+
+    /** Adds to a metric that has no limit. */
+    void show(MetricName name, Supplier<MeasurableStat> statistic, double value) {
+        sensor(name, Double.MAX_VALUE, statistic).record(value, time.milliseconds(), false);
+    }
+
+    private static int excessMs(Sensor sensor, double value, long nowMs) {
         try {
             sensor.record(value, nowMs, true);
             return 0;
         } catch (QuotaViolationException exceeded) {
             KafkaMetric metric = exceeded.metric();
-            long windowMs = ((Rate) metric.measurable()).windowSize(metric.config(), nowMs);
-            double excess = (exceeded.value() - exceeded.bound()) / exceeded.bound();
-            long rememberedMs = TimeUnit.SECONDS.toMillis((long) samples * windowSeconds);
-            return (int) Math.min(rememberedMs, Math.max(1, Math.round(excess * windowMs)));
+            double excess = metric.measurable() instanceof Rate rate
+                    ? (exceeded.value() - exceeded.bound()) * rate.windowSize(metric.config(), nowMs)
+                    : -exceeded.value() * 1_000;
+            return Math.clamp(Math.round(excess / exceeded.bound()), 1, Integer.MAX_VALUE);
         }
     }
 
-    private synchronized Sensor sensor(MetricName name, double perSecond) {
-        Sensor sensor = metrics.sensor(keyOf(name), limit(perSecond), INACTIVE_SECONDS);
+    /** The limit is set on the metric, not on the sensor, so that it can change. */
+    private synchronized Sensor sensor(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
+        Sensor sensor = metrics.sensor(keyOf(name), null, INACTIVE_SECONDS);
         KafkaMetric metric = metrics.metric(name);
         if (metric == null) {
-            sensor.add(name, new Rate());
+            sensor.add(name, statistic.get(), limit(perSecond));
         } else if (metric.config().quota().bound() != perSecond) {
             metric.config(limit(perSecond));
         }

@@ -16,11 +16,16 @@ class ConnectionQuotasTest {
     private final InetAddress address = InetAddress.getLoopbackAddress();
     private final AtomicInteger calledBack = new AtomicInteger();
     private final ConnectionQuotas quotas = new ConnectionQuotas(TestServer.config(Map.of(
-            "listeners", "CLIENTS://127.0.0.1:0,BROKERS://127.0.0.1:0",
-            "listener.security.protocol.map", "CLIENTS:PLAINTEXT,BROKERS:PLAINTEXT",
-            "inter.broker.listener.name", "BROKERS",
-            "socket.listen.backlog.size", "1",
-            "max.connections", "2")));
+            "listeners",
+            "CLIENTS://127.0.0.1:0,BROKERS://127.0.0.1:0",
+            "listener.security.protocol.map",
+            "CLIENTS:PLAINTEXT,BROKERS:PLAINTEXT",
+            "inter.broker.listener.name",
+            "BROKERS",
+            "listener.name.brokers.max.connections",
+            "1",
+            "max.connections",
+            "2")));
 
     private Admission connect(ListenerName listener) {
         return quotas.admit(listener, address, calledBack::incrementAndGet);
@@ -40,12 +45,19 @@ class ConnectionQuotasTest {
         connect(CLIENTS);
         connect(CLIENTS);
         assertThat(connect(CLIENTS)).isEqualTo(Admission.WAITING);
-        assertThat(connect(CLIENTS)).isEqualTo(Admission.REFUSED);
         assertThat(calledBack).hasValue(0);
 
-        quotas.release(address);
+        quotas.release(CLIENTS, address);
 
         assertThat(calledBack).hasValue(1);
+        assertThat(connect(CLIENTS)).isEqualTo(Admission.ADMITTED);
+    }
+
+    @Test
+    void aListenersOwnLimitHoldsForItAlone() {
+        connect(BROKERS);
+
+        assertThat(connect(BROKERS)).isEqualTo(Admission.WAITING);
         assertThat(connect(CLIENTS)).isEqualTo(Admission.ADMITTED);
     }
 }

@@ -59,4 +59,17 @@ class FrameAssemblerTest {
                 .isInstanceOf(InvalidReceiveException.class)
                 .hasMessageContaining(String.valueOf(size));
     }
+
+    @Test
+    void aFrameTricklesWhileItComesInTinyPieces() {
+        FrameAssembler slow = new FrameAssembler(1_000);
+        slow.next(Unpooled.copyInt(1_000));
+        assertThat(slow.trickles()).isFalse();
+        for (int i = 0; i < 20; i++) {
+            slow.next(Unpooled.wrappedBuffer(new byte[1]));
+        }
+        assertThat(slow.trickles()).isTrue();
+        slow.next(Unpooled.wrappedBuffer(new byte[500]));
+        assertThat(slow.trickles()).isFalse();
+    }
 }

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 class RequestDecoderTest {
     private static final InetSocketAddress PEER = new InetSocketAddress(InetAddress.getLoopbackAddress(), 4711);
 
-    private final RequestDecoder decoder = new RequestDecoder("id-0", PEER, new ListenerName("INTERNAL"), true);
+    private final RequestDecoder decoder =
+            new RequestDecoder("id-0", PEER, new ListenerName("INTERNAL"), true, KafkaPrincipal.ANONYMOUS);
 
     /** A header that is often valid, followed by a body that hardly ever is. */
     static byte[] randomFrame(Random random) {
@@ -157,6 +158,8 @@ class RequestDecoderTest {
     }
 
     private Request decode(ByteBuffer frame) {
-        return decoder.decode(decoder.header(frame), frame, null);
+        RequestContext context = decoder.header(frame);
+        RequestDecoder.check(context, frame);
+        return decoder.decode(context, frame, null);
     }
 }

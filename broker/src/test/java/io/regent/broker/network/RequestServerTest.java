@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.AbstractMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +16,7 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
@@ -68,10 +71,16 @@ class RequestServerTest {
                         ? RequestOrderTest.noGroups()
                         : new ListGroupsResponse(new ListGroupsResponseData()) {
                             @Override
-                            public ListGroupsResponseData data() {
-                                reading.countDown();
-                                awaitQuietly(disk);
-                                return super.data();
+                            public Map<Errors, Integer> errorCounts() {
+                                // The event loop reads them when it has written the response.
+                                return new AbstractMap<>() {
+                                    @Override
+                                    public Set<Map.Entry<Errors, Integer>> entrySet() {
+                                        reading.countDown();
+                                        awaitQuietly(disk);
+                                        return Set.of();
+                                    }
+                                };
                             }
                         });
         try (RequestServer server = new RequestServer(TestServer.config(two))) {

@@ -44,6 +44,16 @@ public final class TestClient implements AutoCloseable {
         return header;
     }
 
+    /** A request with its size, so many times. */
+    static byte[] framed(AbstractRequest request, RequestHeader header, int times) {
+        ByteBuffer frame = request.serializeWithHeader(header);
+        ByteBuffer all = ByteBuffer.allocate(times * (Integer.BYTES + frame.remaining()));
+        while (all.hasRemaining()) {
+            all.putInt(frame.remaining()).put(frame.duplicate());
+        }
+        return all.array();
+    }
+
     void sendFrame(ByteBuffer frame) throws IOException {
         byte[] bytes = new byte[frame.remaining()];
         frame.duplicate().get(bytes);

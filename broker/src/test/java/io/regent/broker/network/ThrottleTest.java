@@ -2,11 +2,11 @@ package io.regent.broker.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.network.TrafficLimits.ServedRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -91,7 +91,6 @@ class ThrottleTest {
         assertThat(counted).singleElement().satisfies(one -> {
             assertThat(one.handledNanos()).isPositive();
             assertThat(one.requestBytes()).isPositive();
-            assertThat(one.answer()).isNotEqualTo(Optional.empty());
         });
     }
 

@@ -2,25 +2,24 @@ package io.regent.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.BrokerConfig;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.TrafficLimits.ServedRequest;
+import io.regent.broker.network.TrafficLimits.Verdict;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestContext;
@@ -35,7 +34,11 @@ class ClientQuotasTest {
 
     private final FakeTime time = new FakeTime(1_700_000_000_000L);
     private final Metrics metrics = new Metrics(time);
-    private final ClientQuotas quotas = new ClientQuotas(metrics, time, SAMPLES, 1);
+    private final ClientQuotas quotas = new ClientQuotas(
+            metrics,
+            time,
+            BrokerConfig.fromMap(Map.of("zookeeper.connect", "127.0.0.1:1", "listeners", "PLAINTEXT://127.0.0.1:0")),
+            Optional.empty());
 
     @AfterEach
     void close() {
@@ -52,8 +55,8 @@ class ClientQuotasTest {
                 new ListenerName("PLAINTEXT"),
                 SecurityProtocol.PLAINTEXT,
                 ClientInformation.EMPTY,
-                false);
-        return new ServedRequest(new Request(context, body, null), bytes, nanos, Optional.empty());
+                true);
+        return new ServedRequest(new Request(context, body, null), bytes, nanos);
     }
 
     private int produce(String clientId, int bytes) {
@@ -89,9 +92,9 @@ class ClientQuotasTest {
     }
 
     @Test
-    void noThrottleIsLongerThanTheMeasuredTime() {
+    void aProducerPausesForAllThatItHasSent() {
         quotas.setClient("app", Map.of("producer_byte_rate", "1"));
-        assertThat(produce("app", 1_000_000_000)).isEqualTo(SAMPLES * 1_000);
+        assertThat(produce("app", 100)).isEqualTo(90_000);
     }
 
     @Test
@@ -166,31 +169,69 @@ class ClientQuotasTest {
         assertThat(work("app", 60_000_000_000L)).isEqualTo(1_000);
     }
 
+    /** It ignores its throttle times, as one does that has many connections or makes new ones. */
     @Test
     void aConsumerOfABacklogIsHeldToASmallQuota() {
-        int perSecond = 100_000;
-        quotas.setClient("app", Map.of("consumer_byte_rate", Integer.toString(perSecond)));
-        FetchRequest fetch =
-                FetchRequest.Builder.forConsumer((short) 12, 0, 1, Map.of()).build((short) 12);
-        long startMs = time.milliseconds();
+        quotas.setClient("app", Map.of("consumer_byte_rate", "100000"));
         long bytes = 0;
-        while (time.milliseconds() - startMs < 60_000) {
-            int allowed = quotas.maxRecordBytes(request(fetch, "app", 100, 0).request());
-            bytes += allowed;
-            time.sleep(Math.max(1, quotas.throttleMs(fetched(fetch, "app", allowed))));
+        for (int ms = 0; ms < 60_000; ms += 10) {
+            int allowed = quotas.maxRecordBytes(fetch());
+            bytes += quotas.admitRecords(fetch(), allowed).admitted() ? allowed : 0;
+            time.sleep(10);
         }
 
-        assertThat(bytes).isLessThan(72L * perSecond);
+        assertThat(bytes).isBetween(5_000_000L, 7_200_000L);
     }
 
-    private static ServedRequest fetched(FetchRequest fetch, String clientId, int bytes) {
-        MemoryRecords records = MemoryRecords.readableRecords(ByteBuffer.allocate(bytes));
-        FetchResponseData.PartitionData partition = new FetchResponseData.PartitionData().setRecords(records);
-        FetchResponse response = new FetchResponse(new FetchResponseData()
-                .setResponses(
-                        List.of(new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition)))));
-        ServedRequest served = request(fetch, clientId, 100, 0);
-        return new ServedRequest(served.request(), 100, 0, Optional.of(response));
+    @Test
+    void aBatchThatIsLargerThanAllWindowsStillReachesItsConsumer() {
+        quotas.setClient("app", Map.of("consumer_byte_rate", "1000"));
+
+        assertThat(quotas.admitRecords(fetch(), 30_000)).isEqualTo(new Verdict(true, 20_000));
+        assertThat(quotas.admitRecords(fetch(), 30_000).admitted()).isFalse();
+    }
+
+    private static Request fetch() {
+        return request(
+                        FetchRequest.Builder.forConsumer((short) 12, 0, 1, Map.of())
+                                .build((short) 12),
+                        "app",
+                        100,
+                        0)
+                .request();
+    }
+
+    @Test
+    void mutationsAreRefusedWhileTheBucketIsOverdrawn() {
+        quotas.setClient("app", Map.of("controller_mutation_rate", "2"));
+
+        assertThat(create("app", 6, 30)).isEqualTo(Verdict.WITHIN_QUOTA);
+        assertThat(create("app", 6, 1)).isEqualTo(new Verdict(false, 4_000));
+        time.sleep(4_000);
+        assertThat(create("app", 6, 1)).isEqualTo(Verdict.WITHIN_QUOTA);
+    }
+
+    @Test
+    void oldClientsGetTheirMutationsAndPauseAfterwards() {
+        quotas.setClient("app", Map.of("controller_mutation_rate", "2"));
+
+        assertThat(create("app", 5, 30)).isEqualTo(new Verdict(true, 4_000));
+        assertThat(create("app", 5, 2)).isEqualTo(new Verdict(true, 5_000));
+    }
+
+    @Test
+    void theDefaultUsersQuotasSpareHeartbeatsAndRequestsThatBrokersPassOn() {
+        quotas.setUser("<default>", Map.of("controller_mutation_rate", "1", "request_percentage", "1"));
+
+        assertThat(create("broker-2-to-controller", 5, 1_000)).isEqualTo(Verdict.WITHIN_QUOTA);
+        assertThat(work("regent-heartbeat", 5_000_000_000L)).isZero();
+    }
+
+    private Verdict create(String clientId, int version, int partitions) {
+        return quotas.admitMutation(
+                request(new CreateTopicsRequest(new CreateTopicsRequestData(), (short) version), clientId, 100, 0)
+                        .request(),
+                partitions);
     }
 
     /** Many clients behind one address do this when a broker restarts. */

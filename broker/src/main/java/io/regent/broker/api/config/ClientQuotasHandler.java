@@ -28,7 +28,6 @@ import org.apache.kafka.common.requests.AlterClientQuotasResponse;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
-import org.apache.kafka.server.config.QuotaConfigs;
 
 /**
  * Serves DescribeClientQuotas and AlterClientQuotas (KIP-546), for users, client ids and addresses.
@@ -153,9 +152,6 @@ public final class ClientQuotasHandler {
         ConfigDef.ConfigKey key = definitions.configKeys().get(op.key());
         if (key == null) {
             throw new InvalidRequestException("Invalid configuration key " + op.key());
-        }
-        if (op.key().equals(QuotaConfigs.CONTROLLER_MUTATION_RATE_OVERRIDE_CONFIG)) {
-            throw new InvalidRequestException(op.key() + " is not applied by Regent brokers, so it cannot be set here");
         }
         String value = String.valueOf(op.value());
         if (key.type != ConfigDef.Type.DOUBLE) {

@@ -102,6 +102,12 @@ public final class FetchHandler implements RequestHandler {
             Map<TopicIdPartition, FetchRequest.PartitionData> wanted,
             Map<TopicIdPartition, FetchPartitionData> read,
             Map<TopicIdPartition, FetchResponseData.PartitionData> refused) {
+        long bytes = read.values().stream()
+                .mapToLong(data -> data.records.sizeInBytes())
+                .sum();
+        if (!request.admitRecords(bytes)) {
+            return context.throttled();
+        }
         short version = request.header().apiVersion();
         CurrentLeaders leaders =
                 CurrentLeaders.knownTo(replicas.partitions(), metadata.current(), request.context().listenerName);

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
@@ -65,6 +66,11 @@ public final class AutoTopicCreation {
      * @return the error to send for each topic: LEADER_NOT_AVAILABLE, which clients retry, or why it cannot be created
      */
     public CompletableFuture<Map<String, Errors>> create(Collection<String> topics) {
+        return create(topics, partitions -> {});
+    }
+
+    /** The same; {@code quota} gets the number of partitions of each topic that it has requested. */
+    public CompletableFuture<Map<String, Errors>> create(Collection<String> topics, IntConsumer quota) {
         Map<String, Errors> errors = new HashMap<>();
         List<String> wanted = new ArrayList<>();
         for (String topic : topics) {
@@ -80,6 +86,7 @@ public final class AutoTopicCreation {
             return CompletableFuture.completedFuture(errors);
         }
         return (controller.isActive() ? createHere(wanted) : forward(wanted)).thenApply(created -> {
+            wanted.forEach(topic -> quota.accept(specs.of(topic).numPartitions()));
             wanted.forEach(topic -> errors.put(topic, created.getOrDefault(topic, Errors.LEADER_NOT_AVAILABLE)));
             return errors;
         });

@@ -122,7 +122,7 @@ public final class MetadataHandler {
                 describe(topic, now, describe).ifPresentOrElse(topics::add, () -> missing.add(topic.name()));
             }
         }
-        return missingTopics(body, missing).thenApply(errors -> {
+        return missingTopics(request, body, missing).thenApply(errors -> {
             errors.forEach((topic, error) -> topics.add(erroneous(error, topic, Uuid.ZERO_UUID)));
             return response(request, body, topics);
         });
@@ -157,7 +157,8 @@ public final class MetadataHandler {
     /**
      * The errors of topics without metadata. Existing topics not yet announced to this broker get a retriable error.
      */
-    private CompletableFuture<Map<String, Errors>> missingTopics(MetadataRequest body, Collection<String> topics) {
+    private CompletableFuture<Map<String, Errors>> missingTopics(
+            Request request, MetadataRequest body, Collection<String> topics) {
         Map<String, Errors> errors = new LinkedHashMap<>();
         List<String> missing = new ArrayList<>();
         for (String topic : topics) {
@@ -168,7 +169,7 @@ public final class MetadataHandler {
             }
         }
         if (autoCreate && body.allowAutoTopicCreation() && !missing.isEmpty()) {
-            return creation.create(missing).thenApply(created -> {
+            return creation.create(missing, request::admitMutation).thenApply(created -> {
                 errors.putAll(created);
                 return errors;
             });

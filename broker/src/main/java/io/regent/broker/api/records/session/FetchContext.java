@@ -23,6 +23,11 @@ public sealed interface FetchContext {
     /** Builds the response from the data of all partitions, in order; the session records what it sends. */
     FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> answered);
 
+    /** The response for a client over its quota, instead of {@link #respond}: no partitions, and no new session. */
+    default FetchResponse throttled() {
+        return respond(Map.of());
+    }
+
     /** A request with an invalid session id or epoch; its response has only the error. */
     record Refused(Errors error) implements FetchContext {
         @Override
@@ -62,6 +67,11 @@ public sealed interface FetchContext {
         @Override
         public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> answered) {
             return FetchResponse.of(Errors.NONE, 0, sessions.open(this, answered), new LinkedHashMap<>(answered));
+        }
+
+        @Override
+        public FetchResponse throttled() {
+            return new Sessionless(requested).throttled();
         }
     }
 

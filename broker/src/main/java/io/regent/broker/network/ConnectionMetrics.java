@@ -1,0 +1,34 @@
+package io.regent.broker.network;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.metrics.Measurable;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.metrics.Sensor;
+import org.apache.kafka.common.metrics.stats.Meter;
+import org.apache.kafka.common.network.ListenerName;
+
+/** The connections of one listener, under Kafka's names. Kafka has them for each network thread, and dashboards add those up. */
+record ConnectionMetrics(Sensor created, Sensor closed) {
+    static ConnectionMetrics register(Metrics metrics, ListenerName listener, IntSupplier open) {
+        metrics.addMetric(name("connection-count", listener), (Measurable) (config, nowMs) -> open.getAsInt());
+        return new ConnectionMetrics(
+                meter(metrics, "connection-creation", listener), meter(metrics, "connection-close", listener));
+    }
+
+    private static Sensor meter(Metrics metrics, String name, ListenerName listener) {
+        Sensor sensor = metrics.sensor(name + ":" + listener.value());
+        sensor.add(new Meter(name(name + "-rate", listener), name(name + "-total", listener)));
+        return sensor;
+    }
+
+    private static MetricName name(String name, ListenerName listener) {
+        return new MetricName(
+                name,
+                "socket-server-metrics",
+                "Connections of a listener",
+                new TreeMap<>(Map.of("listener", listener.value(), "networkProcessor", "0")));
+    }
+}

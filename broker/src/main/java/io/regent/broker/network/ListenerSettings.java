@@ -1,0 +1,52 @@
+package io.regent.broker.network;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.network.SocketServerConfigs;
+
+/**
+ * The settings that each listener may have of its own, by keys that begin with {@code listener.name.NAME.}. Immutable.
+ *
+ * @param endpoint the address to bind to; an empty host means all interfaces, port 0 any free port
+ * @param interBroker whether brokers and the controller connect here
+ * @param reserved whether they do while clients have another listener: the limits of the whole broker do not apply then
+ */
+record ListenerSettings(
+        ListenerName name,
+        Endpoint endpoint,
+        boolean interBroker,
+        boolean reserved,
+        int networkThreads,
+        int maxConnections,
+        int maxConnectionsPerSecond,
+        Principals principals) {
+
+    static ListenerSettings of(AbstractConfig config, Endpoint endpoint, ListenerName interBroker, int listeners) {
+        ListenerName name = new ListenerName(endpoint.listenerName().orElseThrow());
+        Map<String, Object> own = config.originalsWithPrefix(name.configPrefix());
+        Map<String, Object> values = new HashMap<>(config.originals());
+        values.putAll(config.valuesWithPrefixOverride(name.configPrefix()));
+        ToIntFunction<String> ownLimit = key -> own.containsKey(key) ? (int) values.get(key) : Integer.MAX_VALUE;
+        int threads = (int) values.get(SocketServerConfigs.NUM_NETWORK_THREADS_CONFIG);
+        if (threads < 1) {
+            throw new ConfigException(
+                    name.configPrefix() + SocketServerConfigs.NUM_NETWORK_THREADS_CONFIG,
+                    threads,
+                    "Value must be at least 1");
+        }
+        return new ListenerSettings(
+                name,
+                endpoint,
+                name.equals(interBroker),
+                name.equals(interBroker) && listeners > 1,
+                threads,
+                ownLimit.applyAsInt(SocketServerConfigs.MAX_CONNECTIONS_CONFIG),
+                ownLimit.applyAsInt(SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG),
+                new Principals(name, values));
+    }
+}

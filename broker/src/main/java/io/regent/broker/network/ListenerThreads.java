@@ -1,0 +1,94 @@
+package io.regent.broker.network;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The threads of one listener: one that accepts, and {@code num.network.threads} that serve its connections in turn. Each listener
+ * has its own, since reading old segments for clients must not delay the requests of brokers.
+ *
+ * <p>Any thread may call it. Each event loop is a group by itself, since Netty's groups cannot change their size.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty closes a channel that it cannot register.
+final class ListenerThreads {
+    static final long SHUTDOWN_TIMEOUT_MS = 5_000;
+
+    private final SocketTransport transport;
+    private final ThreadFactory threads;
+    private final EventLoop acceptor;
+    private final List<EventLoop> loops = new ArrayList<>();
+    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private int turn;
+
+    ListenerThreads(ListenerSettings listener, SocketTransport transport, IdleMetrics idle) {
+        String name = listener.name().value();
+        this.transport = transport;
+        this.threads = idle.watching(new DefaultThreadFactory("network-" + name, true));
+        this.acceptor = newLoop(new DefaultThreadFactory("acceptor-" + name, true));
+        resize(listener.networkThreads());
+    }
+
+    private EventLoop newLoop(ThreadFactory factory) {
+        return new MultiThreadIoEventLoopGroup(
+                        1, factory, transport.ioHandlers().get())
+                .next();
+    }
+
+    EventLoop acceptor() {
+        return acceptor;
+    }
+
+    synchronized void register(Channel connection) {
+        turn = (turn + 1) % loops.size();
+        loops.get(turn).register(connection);
+        connections.add(connection);
+    }
+
+    /** A thread that ends closes its connections, as in Kafka. Their clients connect again. */
+    synchronized void resize(int size) {
+        if (acceptor.isShuttingDown()) {
+            return;
+        }
+        while (loops.size() < size) {
+            loops.add(newLoop(threads));
+        }
+        while (loops.size() > size) {
+            EventLoop surplus = loops.removeLast();
+            connections
+                    .close(connection -> connection.eventLoop().equals(surplus))
+                    .addListener(closed -> shutDown(surplus));
+        }
+    }
+
+    void closeConnections() {
+        connections.close().awaitUninterruptibly(SHUTDOWN_TIMEOUT_MS);
+    }
+
+    synchronized void executeOnEach(Runnable task) {
+        all().forEach(loop -> loop.execute(task));
+    }
+
+    /** Begins to end all threads, and returns their ends. */
+    synchronized List<Future<?>> shutDown() {
+        return all().<Future<?>>map(ListenerThreads::shutDown).toList();
+    }
+
+    private static Future<?> shutDown(EventLoop loop) {
+        return loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private Stream<EventLoop> all() {
+        return Stream.concat(Stream.of(acceptor), loops.stream());
+    }
+}

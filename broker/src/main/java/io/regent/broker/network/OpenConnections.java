@@ -1,0 +1,76 @@
+package io.regent.broker.network;
+
+import io.netty.channel.Channel;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ListenerName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The admitted connections of all listeners. Any thread may call it. */
+final class OpenConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenConnections.class);
+
+    private record Open(ListenerSettings listener, Connection connection) {}
+
+    private record Candidate(Channel channel, long lastReadNs) {}
+
+    private final Map<Channel, Open> open = new ConcurrentHashMap<>();
+
+    private final Map<ListenerName, ConnectionMetrics> metrics = new ConcurrentHashMap<>();
+
+    void measure(ListenerName listener, Metrics sensors) {
+        metrics.put(listener, ConnectionMetrics.register(sensors, listener, () -> count(listener)));
+    }
+
+    /** Keeps a connection until it is closed. */
+    void add(Channel channel, ListenerSettings listener, Connection connection) {
+        Optional<ConnectionMetrics> measured = Optional.ofNullable(metrics.get(listener.name()));
+        measured.ifPresent(sensors -> sensors.created().record());
+        open.put(channel, new Open(listener, connection));
+        var unused = channel.closeFuture().addListener(closed -> {
+            open.remove(channel);
+            measured.ifPresent(sensors -> sensors.closed().record());
+        });
+    }
+
+    int queuedResponses() {
+        return open.values().stream()
+                .mapToInt(one -> one.connection().queuedResponses())
+                .sum();
+    }
+
+    int count(ListenerName listener) {
+        return (int) open.values().stream()
+                .filter(one -> one.listener().name().equals(listener))
+                .count();
+    }
+
+    /** Closes the clients' connections that have been idle longest, when brokers need their places or the limit was lowered. */
+    synchronized void closeBeyond(int maxConnections) {
+        int excess = open.size() - maxConnections;
+        if (excess <= 0) {
+            return;
+        }
+        List<Candidate> candidates = new ArrayList<>();
+        open.forEach((channel, one) -> {
+            if (!one.listener().reserved() && !one.connection().isOfBroker()) {
+                candidates.add(new Candidate(channel, one.connection().lastReadNs()));
+            }
+        });
+        candidates.stream()
+                .sorted(Comparator.comparingLong(Candidate::lastReadNs))
+                .limit(excess)
+                .map(Candidate::channel)
+                .forEach(channel -> {
+                    LOG.info("Closing the connection from {}: max.connections is exceeded", channel.remoteAddress());
+                    open.remove(channel);
+                    var unused = channel.close();
+                });
+    }
+}

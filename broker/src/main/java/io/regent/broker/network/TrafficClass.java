@@ -1,0 +1,53 @@
+package io.regent.broker.network;
+
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestContext;
+
+/** The classes of requests. Each has handler threads, a queue and memory that the others cannot take. */
+enum TrafficClass {
+    /** Requests of the controller and of other brokers. */
+    BROKERS,
+    CLIENTS,
+    /** Requests of clients that cost much: very large ones, and those of a client that does not wait for responses. */
+    BULK;
+
+    /** About 10,000 partitions. Such a request takes many times its size once it is parsed, so few are parsed at a time. */
+    static final int BULK_FROM_BYTES = 256 * 1024;
+
+    /** Requests that have arrived at once: twice what clients usually have in flight. */
+    static final int BULK_FROM_SENT_AHEAD = 10;
+
+    /** The client ids of Kafka's and Regent's followers, and of Regent's other connections between nodes. */
+    private static final Pattern BROKER_CLIENT_ID = Pattern.compile("broker-\\d+-.*|regent-heartbeat");
+
+    /** A controller's client id is its broker id. */
+    private static final Pattern CONTROLLER_CLIENT_ID = Pattern.compile("\\d+");
+
+    /** Producers and asynchronous commits send ahead by design; quotas limit them. */
+    static TrafficClass of(ApiKeys key, boolean fromBroker, int frameBytes, int sentAhead) {
+        if (fromBroker) {
+            return BROKERS;
+        }
+        boolean costly =
+                frameBytes >= BULK_FROM_BYTES || (sentAhead >= BULK_FROM_SENT_AHEAD && key != ApiKeys.OFFSET_COMMIT);
+        return costly && key != ApiKeys.PRODUCE ? BULK : CLIENTS;
+    }
+
+    /** Whoever reaches the inter-broker listener is believed, as with the controller's requests themselves. */
+    static boolean isFromBroker(boolean interBrokerListener, ApiKeys key, String clientId) {
+        if (!interBrokerListener || key == ApiKeys.PRODUCE) {
+            return false;
+        }
+        return key.clusterAction
+                || BROKER_CLIENT_ID.matcher(clientId).matches()
+                || (key == ApiKeys.API_VERSIONS
+                        && CONTROLLER_CLIENT_ID.matcher(clientId).matches());
+    }
+
+    static boolean isFromBroker(RequestContext request) {
+        return isFromBroker(
+                request.fromPrivilegedListener, request.header.apiKey(), Objects.toString(request.clientId(), ""));
+    }
+}

@@ -1,0 +1,25 @@
+package io.regent.broker.quota;
+
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.MetricName;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/** Decides which quota applies to a client. Any thread may call it. */
+interface QuotaSource {
+    /** A quota, which all clients with the same tags share. */
+    record Limit(QuotaKind kind, Map<String, String> tags, double perSecond) {
+        MetricName metric() {
+            return metric(kind.metric);
+        }
+
+        MetricName metric(String name) {
+            return new MetricName(name, kind.group, "Measured for a client's quota", tags);
+        }
+    }
+
+    Optional<Limit> limit(QuotaKind kind, KafkaPrincipal user, String clientId);
+
+    /** Replaces all quotas of an entity. */
+    void set(QuotaEntity entity, Map<QuotaKind, Double> quotas);
+}

@@ -1,0 +1,127 @@
+package io.regent.broker.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.BoundField;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.protocol.types.Type;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RequestSanityCheckTest {
+    private static int check(ApiKeys key, int version, ByteBuffer body) {
+        return RequestSanityCheck.checkBody(new RequestHeader(key, (short) version, "app", 1), false, body);
+    }
+
+    @Test
+    void everyVersionOfEveryRequestIsReadAsTheParserReadsIt() {
+        int padding = 5_000;
+        for (ApiKeys key : ApiKeys.zkBrokerApis()) {
+            for (short version : key.allVersions()) {
+                AtomicInteger entries = new AtomicInteger();
+                Struct filled = (Struct) example(key.messageType.requestSchemas()[version], entries);
+                ByteBuffer body = ByteBuffer.allocate(filled.sizeOf() + padding);
+                filled.writeTo(body);
+
+                assertThat(check(key, version, body.rewind()))
+                        .as("%s %d", key, version)
+                        .isEqualTo(entries.get() + padding);
+                key.messageType.newRequest().read(new ByteBufferAccessor(body), version);
+                assertThat(body.remaining()).as("%s %d", key, version).isEqualTo(padding);
+            }
+        }
+    }
+
+    /** Lists get one entry, everything else the value that bytes of 1 or 0 stand for. */
+    private static Object example(Type type, AtomicInteger entries) {
+        if (type instanceof Schema schema) {
+            Struct struct = new Struct(schema);
+            for (BoundField field : schema.fields()) {
+                struct.set(field, example(field.def.type, entries));
+            }
+            return struct;
+        }
+        if (type.isArray()) {
+            entries.incrementAndGet();
+            return new Object[] {example(type.arrayElementType().orElseThrow(), entries)};
+        }
+        return type.read(ByteBuffer.allocate(16).put(0, (byte) (type.toString().startsWith("COMPACT") ? 1 : 0)));
+    }
+
+    private static ByteBuffer produce(int topics, IntFunction<String> name) {
+        ByteBuffer body = ByteBuffer.allocate(100 + topics * 50)
+                .putShort((short) -1)
+                .putShort((short) 1)
+                .putInt(0)
+                .putInt(topics);
+        for (int i = 0; i < topics; i++) {
+            Type.STRING.write(body, name.apply(i));
+            body.putInt(1).putInt(0).putInt(-1);
+        }
+        return body.flip();
+    }
+
+    @Test
+    void partitionsWithoutRecordsDoNotEndTheCheck() {
+        assertThat(check(ApiKeys.PRODUCE, 3, produce(300, i -> "topic-" + i))).isEqualTo(600);
+        assertThatThrownBy(() -> check(ApiKeys.PRODUCE, 3, produce(300, i -> "topic")))
+                .hasMessageContaining("name the same");
+    }
+
+    @Test
+    void aBodyThatIsCutShortNeverReachesTheParser() {
+        assertThatThrownBy(() ->
+                        check(ApiKeys.PRODUCE, 3, produce(3_000, i -> "t" + i).limit(2_000)))
+                .hasMessageContaining("ends before");
+    }
+
+    @Test
+    void moreEntriesThanAnyClientSendsAreRefused() {
+        int topics = RequestSanityCheck.MAX_ENTRIES + 1;
+        assertThatThrownBy(() ->
+                        check(ApiKeys.METADATA, 1, ByteBuffer.allocate(5_000).putInt(0, topics)))
+                .hasMessageContaining("entries");
+        assertThatThrownBy(() -> check(ApiKeys.PRODUCE, 3, produce(60_000, i -> "t" + i)))
+                .hasMessageContaining("100000 entries");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 16})
+    void numberedNamesPass(int radix) {
+        for (int names = 300; names < 300_000; names += names / 2) {
+            int[] hashes = IntStream.range(0, names)
+                    .map(i -> ("topic-" + Integer.toString(i, radix)).hashCode())
+                    .toArray();
+            assertThatCode(() -> NamedLists.check("topics", hashes)).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void namesThatCrowdTheParsersTableAreRefused() {
+        int[] hashes = IntStream.range(0, 20_000).map(i -> i / 100).toArray();
+        assertThatThrownBy(() -> NamedLists.check("topics", hashes)).hasMessageContaining("too much alike");
+    }
+
+    @Test
+    void aLargeTaggedFieldInAHeaderIsRefused() {
+        RequestHeaderData header =
+                new RequestHeaderData().setRequestApiKey(ApiKeys.METADATA.id).setRequestApiVersion((short) 12);
+        header.unknownTaggedFields().add(new RawTaggedField(0, new byte[2_000]));
+        assertThatThrownBy(() -> RequestSanityCheck.checkHeader(MessageUtil.toByteBuffer(header, (short) 2)))
+                .hasMessageContaining("bytes of tagged fields");
+    }
+}

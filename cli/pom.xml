@@ -15,11 +15,9 @@
       <groupId>io.regent</groupId>
       <artifactId>broker</artifactId>
     </dependency>
-    <!-- Brokers find it by themselves. -->
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>view</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -49,6 +47,12 @@
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>${selenium.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

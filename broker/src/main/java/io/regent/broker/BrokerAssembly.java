@@ -97,7 +97,7 @@ final class BrokerAssembly {
     private ReplicaManager replicas;
     private LocalGroupCoordinator groups;
     private RemoteCluster remote;
-    private TransactionCoordinator transactions;
+    private volatile TransactionCoordinator transactions;
     private BrokerMetrics metrics;
 
     /** @param end is called with the reason when the broker cannot continue, by any thread */
@@ -268,7 +268,11 @@ final class BrokerAssembly {
                 metadata,
                 new KnownController(controller, cluster.znodes()),
                 sensors,
-                reassignments()::read);
+                reassignments()::read,
+                // The endpoint serves before the coordinator starts.
+                () -> transactions == null
+                        ? CompletableFuture.completedFuture(List.of())
+                        : transactions.requests().open());
     }
 
     private RunningReassignments reassignments() {

@@ -1,6 +1,7 @@
 package io.regent.broker;
 
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
 import io.regent.metadata.znode.ControllerZnode;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.network.ListenerName;
  * @param metadata the cluster, as the controller announced it
  * @param sensors quotas, groups and connections; the other metrics are in Kafka's Yammer registry
  * @param reassignments requests the reassignments that run now
+ * @param transactions requests the open transactions that this broker coordinates
  */
 public record BrokerInsight(
         int brokerId,
@@ -32,7 +34,8 @@ public record BrokerInsight(
         MetadataCache metadata,
         ControllerInsight controller,
         Metrics sensors,
-        Supplier<CompletableFuture<List<Reassignment>>> reassignments) {
+        Supplier<CompletableFuture<List<Reassignment>>> reassignments,
+        Supplier<CompletableFuture<List<OpenTransaction>>> transactions) {
 
     /** What this node knows of the controller. */
     public interface ControllerInsight {

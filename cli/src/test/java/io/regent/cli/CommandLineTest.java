@@ -87,7 +87,16 @@ class CommandLineTest {
                 "drill --kill-command=true      | regent drill: --kill-command, --restart-command and --zookeeper go"
                         + " with",
                 "drill --kafka-home=/nowhere    | regent drill: no Kafka in /nowhere",
-                "compare                        | regent compare: a subcommand is missing: start, failover or",
+                "compare --rounds=0             | regent compare: --rounds must be between 1 and 100, not 0",
+                "compare --drills=flood         | regent compare: Invalid value for option '--drills'",
+                "compare --rounds=2 start       | regent compare: a subcommand comes before its options",
+                "compare --against=nowhere      | regent compare: --against is host:port, not: nowhere",
+                "compare --against=127.0.0.1:99999 | regent compare: --against is host:port",
+                "compare --kill-command=true    | regent compare: --kill-command, --restart-command and --zookeeper go with",
+                "compare --against=x --kill-command=true | regent compare: --kill-command and --restart-command go together",
+                "drill --html=/no/such/file     | regent drill: cannot write /no/such/file: there is no directory",
+                "drill --html=a --json=./a      | regent drill: --json and --html name the same file",
+                "compare failover --html=/      | regent compare failover: cannot write /: it is a directory",
                 "drill --mode=raft              | regent drill: Invalid value for option '--mode'",
                 "drill --mode=kraft --bootstrap=h:1 --kill-command=true | regent drill: --kafka-home, --mode and"
                         + " --override",
@@ -123,5 +132,13 @@ class CommandLineTest {
         assertThat(run("cluster", "status", dir)).isEqualTo(Main.FAILURE);
         assertThat(err.toString()).contains("there is no cluster in");
         assertThat(run("cluster", "down", dir)).isZero();
+    }
+
+    @Test
+    void aComparisonNamesAllThatIsMissingBeforeItStartsAnything() {
+        assertThat(run("compare", "--html=/no/such/file", "--kafka-home=/x", "--kraft-home=/y"))
+                .isEqualTo(Main.FAILURE);
+        assertThat(err.toString()).contains("cannot write /no/such/file", "no Kafka in /x", "no Kafka in /y");
+        assertThat(out.toString()).isEmpty();
     }
 }

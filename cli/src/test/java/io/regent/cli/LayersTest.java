@@ -18,6 +18,7 @@ class LayersTest {
                         "io.regent.cli.cluster",
                         "io.regent.cli.drill.system",
                         "io.regent.cli.drill.fault",
+                        "io.regent.cli.drill.transfer",
                         "io.regent.cli.drill",
                         "io.regent.cli.bench",
                         "io.regent.cli.traffic",

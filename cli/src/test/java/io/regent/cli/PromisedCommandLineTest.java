@@ -79,7 +79,7 @@ class PromisedCommandLineTest {
         "1, cluster kill 1 --dir DIR",
         "1, cluster start 1 --dir DIR",
         "1, drill --kills 0",
-        "1, compare",
+        "1, compare no-such-command",
     })
     void exitCodesAreTheSame(int exitCode, String arguments, @TempDir Path directory) {
         List<String> words = new ArrayList<>();

@@ -30,8 +30,12 @@ class DrillIT {
 
     @Tag("long")
     @Test
-    void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing() throws Exception {
-        String report = PeerProcess.regent("drill", "--kills", "3", "--pause", "1");
+    void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
+        Path html = directory.resolve("report.html");
+        String report = PeerProcess.regent("drill", "--kills", "3", "--pause", "1", "--transactions", "--html=" + html);
+        assertThat(report).containsPattern("committed +[1-9]").containsPattern("aborted +[1-9]");
+        assertThat(List.of(report, Files.readString(html)))
+                .allMatch(text -> text.contains("Each order was carried out once"));
         assertThat(report).contains("Kill 3 of 3", "elected", "in the ISR", "Nothing acknowledged was lost.");
         assertThat(report).containsPattern("lost\\s+0").containsPattern("duplicated\\s+0");
     }
@@ -75,7 +79,7 @@ class DrillIT {
     }
 
     @Test
-    void aDrillThatIsKilledLeavesNoProcessBehind(@TempDir Path directory) throws Exception {
+    void aDrillThatIsKilledLeavesNoProcessAndNoClusterBehind(@TempDir Path directory) throws Exception {
         NodeArguments.use();
         List<String> command = RegentJvm.command(
                 List.of("-Xmx512m", "-Djava.io.tmpdir=" + directory), "drill", "--fault=hang", "--pause=0");
@@ -88,9 +92,11 @@ class DrillIT {
         } finally {
             drill.destroyForcibly();
         }
-        assertThat(nodes).hasSize(4);
+        // ZooKeeper, the brokers, and the shell that deletes their files.
+        assertThat(nodes).hasSize(5);
         await().until(() ->
                 nodes.stream().noneMatch(node -> ProcessTable.stateOf(node).alive()));
+        assertThat(directory).isDirectoryNotContaining("glob:**/regent-*");
     }
 
     private static String sessionTimeout(int timeoutMs) {

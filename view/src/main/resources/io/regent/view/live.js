@@ -196,6 +196,17 @@ function showReassignments({ reassignments }) {
   }));
 }
 
+function showTransactions({ transactions: { at, open, late, latePartitions, rows } }) {
+  const facts = [`${open.toLocaleString('en')} open at this coordinator, ${late.toLocaleString('en')} late`,
+    `${count(latePartitions, 'partition')} of this broker with a late transaction`];
+  show('open-count', facts, () => facts.map(fact => make('span', {}, fact)));
+  byId('late').hidden = late + latePartitions === 0;
+  show('late', byId('late').hidden, hidden => hidden ? [] : ['A transaction is late: consumers with read_committed wait for it. See Transactions below.']);
+  byId('open').hidden = rows.length === 0;
+  show('transactions', [at, rows], () => rows.map(each => row(each.id, cell('wide', each.state), cell('n wide', each.partitions),
+    cell(each.late ? 'n troubled' : 'n', duration(at - each.since) + (each.late ? ', late' : '')), cell('n', duration(each.timeoutMs)))));
+}
+
 function showChanges({ changes }) {
   show('changes', changes, all => all.slice(0, 20).map(change =>
     row(time(change.at), storyLink(change.topic, change.partition), what(change), cell('wide', change.reason))));
@@ -213,7 +224,7 @@ async function look() {
   const cluster = await answer.json();
   document.title = `Regent ${cluster.clusterId}`;
   byId('title').textContent = `Cluster ${cluster.clusterId}, seen by broker ${cluster.broker}`;
-  for (const part of [showVerdict, showBrokers, showFailover, showReassignments, showPartitions, showChanges, showTerms]) part(cluster);
+  for (const part of [showVerdict, showBrokers, showFailover, showReassignments, showPartitions, showTransactions, showChanges, showTerms]) part(cluster);
   lastAnswer = Date.now();
 }
 

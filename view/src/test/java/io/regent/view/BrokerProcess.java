@@ -42,6 +42,8 @@ final class BrokerProcess implements AutoCloseable {
                         "zookeeper.connect=" + zooKeeper,
                         "regent.admin.listener=" + admin,
                         "offsets.topic.num.partitions=1",
+                        "transaction.state.log.num.partitions=1",
+                        "transaction.abort.timed.out.transaction.cleanup.interval.ms=200",
                         "log.cleaner.dedupe.buffer.size=2097152",
                         "auto.leader.rebalance.enable=false"));
     }

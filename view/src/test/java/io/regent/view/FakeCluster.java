@@ -4,6 +4,7 @@ import io.regent.broker.BrokerInsight;
 import io.regent.broker.BrokerInsight.ControllerInsight;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
 import io.regent.metadata.znode.ControllerZnode;
@@ -31,6 +32,7 @@ public final class FakeCluster implements ControllerInsight {
     public final Metrics sensors = new Metrics();
     public volatile boolean serving = true;
     public volatile List<Reassignment> reassignments = List.of();
+    public volatile List<OpenTransaction> transactions = List.of();
 
     private final Map<String, Uuid> topicIds = new HashMap<>();
     private volatile int controller = 1;
@@ -48,7 +50,8 @@ public final class FakeCluster implements ControllerInsight {
                 metadata,
                 this,
                 sensors,
-                () -> CompletableFuture.completedFuture(reassignments));
+                () -> CompletableFuture.completedFuture(reassignments),
+                () -> CompletableFuture.completedFuture(transactions));
     }
 
     /** This node becomes the controller; the next announcement is its first. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.AdminEndpoint;
 import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.txn.OpenTransaction;
+import io.regent.testing.Browser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
+import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -28,19 +31,6 @@ import org.openqa.selenium.Keys;
 class LivePageTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
-
-    /** Anything that is wider than its own box, or reaches out of the page. */
-    private static final String OVERFLOWS = """
-            const wide = [...document.querySelectorAll('main *')].filter(each => each.getClientRects().length > 0 && !each.closest('svg')
-                && each.getBoundingClientRect().right > document.documentElement.clientWidth + 1).map(each => each.outerHTML.slice(0, 200));
-            if (document.documentElement.scrollWidth > document.documentElement.clientWidth) wide.push('the page scrolls sideways');
-            const blocks = [...document.querySelectorAll('main > *, .brokers > li, tbody > tr')].filter(each => each.getClientRects().length > 0);
-            for (const one of blocks) for (const other of blocks) {
-              if (one === other || one.contains(other) || other.contains(one)) continue;
-              const a = one.getBoundingClientRect(), b = other.getBoundingClientRect();
-              if (a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 1 && b.top < a.bottom - 1) wide.push('overlap: ' + one.outerHTML.slice(0, 100));
-            }
-            return wide;""";
 
     private static Browser browser;
 
@@ -96,6 +86,7 @@ class LivePageTest {
                 List.of(state("a-topic-with-a-very-long-name.".repeat(8), 0, 1, List.of(1), List.of(1, 2, 3))));
         cluster.reassignments =
                 List.of(new Reassignment("orders", 1, List.of(3), List.of(1), 300_000_000, 700_000_000));
+        cluster.transactions = List.of(new OpenTransaction("payments-".repeat(9), "Ongoing", 1, 60_000, 3));
         cluster.die(2);
         cluster.elect(3);
         cluster.announce(List.of(1, 3), List.of());
@@ -108,7 +99,7 @@ class LivePageTest {
         await("#reassignments", "300,000,000 of 1,000,000,000 bytes");
 
         browser.screenshot(SCREENSHOTS.resolve("live-" + width + "-" + colours + ".png"));
-        assertThat((List<?>) browser.driver().executeScript(OVERFLOWS)).isEmpty();
+        assertThat(browser.layoutFaults()).isEmpty();
     }
 
     @Test
@@ -198,5 +189,29 @@ class LivePageTest {
 
         assertThat((Long) browser.driver().executeScript("return document.querySelectorAll('*').length"))
                 .isLessThan(1_500);
+    }
+
+    @Test
+    void lateTransactionsComeFirstAndTheirIdsAreText() {
+        long nowMs = System.currentTimeMillis();
+        cluster.transactions = List.of(
+                new OpenTransaction("patient", "Ongoing", nowMs - 90_000, 900_000, 1),
+                new OpenTransaction("<img src=x>", "PrepareCommit", nowMs - 70_000, 60_000, 3));
+        KafkaMetricsGroup replicas = new KafkaMetricsGroup("kafka.server", "ReplicaManager");
+        replicas.newGauge("PartitionsWithLateTransactionsCount", () -> 3);
+        try {
+            browser.open(endpoint.url(), 1000, 900);
+
+            await("#open-count", "2 open at this coordinator, 1 late");
+            await("#open-count", "3 partitions of this broker with a late transaction");
+            await("#late", "A transaction is late");
+            assertThat(browser.text("#transactions tr")).contains("<img src=x>", "PrepareCommit", ", late");
+        } finally {
+            replicas.removeMetric("PartitionsWithLateTransactionsCount");
+        }
+
+        cluster.transactions = List.of();
+        await("#open-count", "0 open");
+        assertThat(browser.driver().findElement(By.id("late")).isDisplayed()).isFalse();
     }
 }

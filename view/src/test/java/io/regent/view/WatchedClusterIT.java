@@ -8,7 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.StartupException;
-import java.io.File;
+import io.regent.testing.Browser;
+import io.regent.testing.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -30,12 +29,16 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers as processes, watched over HTTP while they work and while their controller is killed. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WatchedClusterIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BROKERS = 3;
@@ -112,24 +115,56 @@ class WatchedClusterIT {
         return new ObjectMapper().readTree(broker.get("cluster").body());
     }
 
-    /** Each line is the name of a series; dashboards that are in wide use query it. */
+    @Tag("long")
     @Test
-    void theSeriesOfCommonDashboardsAreThere() throws Exception {
-        StringBuilder all = new StringBuilder();
-        for (BrokerProcess broker : BROKER_PROCESSES) {
-            all.append(broker.get("metrics").body());
+    void aPrometheusServerScrapesWithoutAWarningAndFindsTheSeriesOfCommonDashboards() throws Exception {
+        List<String> queries =
+                Files.readAllLines(Path.of(WatchedClusterIT.class
+                                .getResource("dashboards.txt")
+                                .toURI()))
+                        .stream()
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .toList();
+        try (PrometheusServer prometheus = new PrometheusServer(directory, BROKER_PROCESSES)) {
+            Awaitility.await().atMost(SOON).untilAsserted(() -> {
+                assertThat(prometheus.finds("sum(up) == " + BROKERS)).isTrue();
+                assertThat(queries).allMatch(prometheus::finds);
+                assertThat(prometheus.finds("sum(kafka_server_brokertopicmetrics_messagesin_total) > 0"))
+                        .isTrue();
+            });
+            assertThat(prometheus.warnings()).isEmpty();
         }
-        List<String> found = all.toString()
-                .lines()
-                .map(line -> line.replaceAll("[ {].*", ""))
-                .distinct()
-                .toList();
-        try (Stream<String> wanted = Files.lines(
-                Path.of(WatchedClusterIT.class.getResource("dashboards.txt").toURI()))) {
-            assertThat(found)
-                    .containsAll(wanted.filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                            .toList());
+    }
+
+    @Test
+    void aTransactionIsInTheJsonAndTheMetricsWhileItIsOpen() {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap(), "transactional.id", "transfer"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            assertThat(producer.send(new ProducerRecord<>("orders", "value"))).succeedsWithin(SOON);
+            Awaitility.await()
+                    .atMost(SOON)
+                    .untilAsserted(() ->
+                            assertThat(BROKER_PROCESSES).anySatisfy(broker -> showsOpen(broker, List.of("transfer"))));
+
+            producer.commitTransaction();
+            Awaitility.await()
+                    .atMost(SOON)
+                    .untilAsserted(
+                            () -> assertThat(BROKER_PROCESSES).allSatisfy(broker -> showsOpen(broker, List.of())));
         }
+    }
+
+    private static void showsOpen(BrokerProcess broker, List<String> ids) throws Exception {
+        assertThat(cluster(broker).at("/transactions/rows").findValuesAsText("id"))
+                .isEqualTo(ids);
+        assertThat(broker.get("metrics").body().lines().filter(line -> line.contains("transactionscount")))
+                .contains(
+                        "kafka_coordinator_transaction_transactioncoordinator_opentransactionscount " + ids.size(),
+                        "kafka_server_replicamanager_partitionswithlatetransactionscount 0");
     }
 
     @Test
@@ -156,13 +191,8 @@ class WatchedClusterIT {
 
     @Test
     void prometheusToolHasNoObjections() throws Exception {
-        Optional<String> promtool = Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .map(path -> path + "/promtool")
-                .filter(path -> new File(path).canExecute())
-                .findFirst();
-        Assumptions.assumeTrue(promtool.isPresent(), "no promtool on the PATH: the metrics are not checked by it");
         Path output = directory.resolve("promtool");
-        Process check = new ProcessBuilder(promtool.get(), "check", "metrics")
+        Process check = new ProcessBuilder(Programs.find("promtool").getPath(), "check", "metrics")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
@@ -174,6 +204,8 @@ class WatchedClusterIT {
         assertThat(check.exitValue()).isZero();
     }
 
+    /** Last, as a broker that starts again has lost its counters. */
+    @Order(Integer.MAX_VALUE)
     @Test
     void theNewControllerIsOnThePageWithinASecondAfterTheOldOneWasKilled() throws Exception {
         try (Browser browser = Browser.start()) {

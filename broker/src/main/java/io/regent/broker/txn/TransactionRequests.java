@@ -1,6 +1,8 @@
 package io.regent.broker.txn;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -139,6 +141,30 @@ public final class TransactionRequests {
                 .setTransactionState(now.state().kafkaName())
                 .setTransactionTimeoutMs(now.timeoutMs())
                 .setTransactionStartTimeMs(now.startedMs());
+    }
+
+    /** The open transactions that this broker coordinates. */
+    public CompletableFuture<List<OpenTransaction>> open() {
+        CompletableFuture<List<OpenTransaction>> open = new CompletableFuture<>();
+        coordinator.tell(owner -> open.complete(open(owner.all())), () -> open.complete(List.of()));
+        return open;
+    }
+
+    private static List<OpenTransaction> open(Map<String, TransactionMetadata> all) {
+        Set<TransactionState> states =
+                Set.of(TransactionState.ONGOING, TransactionState.PREPARE_COMMIT, TransactionState.PREPARE_ABORT);
+        List<OpenTransaction> open = new ArrayList<>();
+        all.forEach((id, now) -> {
+            if (states.contains(now.state())) {
+                open.add(new OpenTransaction(
+                        id,
+                        now.state().kafkaName(),
+                        now.startedMs(),
+                        now.timeoutMs(),
+                        now.partitions().size()));
+            }
+        });
+        return open;
     }
 
     /** Lists the ids that match all filters of the request; an empty filter matches everything. */

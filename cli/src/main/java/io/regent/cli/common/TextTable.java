@@ -28,6 +28,11 @@ public final class TextTable {
         return this;
     }
 
+    /** The cells, headings first. */
+    public List<List<String>> rows() {
+        return List.copyOf(rows);
+    }
+
     /** The lines, headings first, without trailing blanks. */
     public List<String> lines() {
         return rows.stream().map(this::line).toList();

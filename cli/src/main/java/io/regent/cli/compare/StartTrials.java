@@ -7,12 +7,12 @@ import io.regent.cli.cluster.NodeName;
 import io.regent.cli.cluster.Readiness;
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.TemporaryDirectory;
+import io.regent.cli.drill.system.BoundLauncher;
 import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.ZooKeeperConnection;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -27,12 +27,12 @@ import org.apache.zookeeper.ZooKeeper;
 /**
  * Runs one broker after the other on one ZooKeeper, each in its own cluster under its own chroot path.
  *
- * <p>Used by one thread, and by the shutdown hook. Leaves no process and no file behind, unless the JVM is killed.
+ * <p>Used by one thread, and by the shutdown hook. Leaves no process and no file behind.
  */
 final class StartTrials implements AutoCloseable {
     private static final int START_TIMEOUT_MS = 60_000;
 
-    private final Path directory;
+    private final TemporaryDirectory directory;
     private final int partitions;
     private final long idleMs;
     private final int brokerPort;
@@ -40,14 +40,14 @@ final class StartTrials implements AutoCloseable {
     private final Deque<LocalCluster> clusters = new ArrayDeque<>();
     private final CleanUp cleanUp;
 
-    private StartTrials(Path directory, List<Integer> ports, int partitions, long idleMs) {
+    private StartTrials(TemporaryDirectory directory, List<Integer> ports, int partitions, long idleMs) {
         this.directory = directory;
         this.partitions = partitions;
         this.idleMs = idleMs;
         this.brokerPort = ports.get(1);
         this.zooKeeper = new LocalCluster(
-                new ClusterFiles(directory.resolve("zookeeper")),
-                new RegentLauncher(),
+                new ClusterFiles(directory.path().resolve("zookeeper")),
+                new BoundLauncher(new RegentLauncher()),
                 new ClusterState(ports.get(0), new TreeMap<>(), Map.of()));
         clusters.push(zooKeeper);
         this.cleanUp = new CleanUp("compare-cleanup", this::clear);
@@ -74,7 +74,7 @@ final class StartTrials implements AutoCloseable {
 
     private static StartTrials make(int partitions, long idleMs) {
         try {
-            return new StartTrials(Files.createTempDirectory("regent-compare-"), FreePorts.free(2), partitions, idleMs);
+            return new StartTrials(new TemporaryDirectory("regent-compare-"), FreePorts.free(2), partitions, idleMs);
         } catch (IOException e) {
             throw new CommandFailure("cannot prepare the comparison: " + e.getMessage(), e);
         }
@@ -97,8 +97,8 @@ final class StartTrials implements AutoCloseable {
         SortedMap<Integer, Integer> ports = new TreeMap<>(Map.of(StartTrial.BROKER.brokerId(), brokerPort));
         String path = "/" + Long.toHexString(System.nanoTime());
         LocalCluster cluster = new LocalCluster(
-                new ClusterFiles(directory.resolve("broker")),
-                system.launcher(),
+                new ClusterFiles(directory.path().resolve("broker")),
+                new BoundLauncher(system.launcher()),
                 new ClusterState(zooKeeper.state().zooKeeperPort(), ports, Map.of()));
         // Create the path first, as it exists at every start of a broker but the very first.
         createPath(zooKeeper.zooKeeperConnect(), path);
@@ -129,14 +129,7 @@ final class StartTrials implements AutoCloseable {
     }
 
     private void clear() {
-        for (LocalCluster cluster : clusters) {
-            cluster.kill();
-            cluster.purge();
-        }
-        try {
-            Files.deleteIfExists(directory);
-        } catch (IOException e) {
-            throw new CommandFailure("cannot delete " + directory + ": " + e.getMessage(), e);
-        }
+        clusters.forEach(LocalCluster::kill);
+        directory.close();
     }
 }

@@ -1,6 +1,5 @@
 package io.regent.cli.drill;
 
-import io.regent.cli.common.CommandFailure;
 import io.regent.cli.drill.system.BrokerAddress;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.BrokerProbe;
@@ -38,22 +37,9 @@ final class ClusterObserver implements AutoCloseable {
     ClusterObserver(String bootstrap, String topic) {
         this.topic = topic;
         for (String address : bootstrap.split(",", -1)) {
-            BrokerAddress endpoint = parse(address.strip());
+            BrokerAddress endpoint = BrokerAddress.parse("--bootstrap", address.strip());
             candidates.put(endpoint.address(), endpoint);
         }
-    }
-
-    static BrokerAddress parse(String address) {
-        int colon = address.lastIndexOf(':');
-        try {
-            if (colon > 0) {
-                return new BrokerAddress(
-                        -1, address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-            }
-        } catch (NumberFormatException e) {
-            throw new CommandFailure("--bootstrap is host:port, not: " + address, e);
-        }
-        throw new CommandFailure("--bootstrap is host:port, not: " + address);
     }
 
     /** The current metadata of any broker; empty when none of them answers. */

@@ -5,11 +5,16 @@ import io.regent.cli.drill.fault.FailureRules;
 import io.regent.cli.drill.fault.Victim;
 import io.regent.cli.drill.system.BrokerAddress;
 import io.regent.cli.drill.system.ClusterUnderTest;
+import io.regent.cli.drill.transfer.TransferLoad;
+import io.regent.cli.drill.transfer.TransferVerdict;
 import io.regent.cli.node.ActiveController;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -17,12 +22,15 @@ import java.util.stream.IntStream;
  *
  * <p>Run once, by one thread.
  */
-final class Drill {
+public final class Drill {
     /** How long the consumer group may take to reach the end of the log after the last write. */
     private static final long CATCH_UP_MS = 30_000;
 
     /** A pause after each fault, so that each gap between writes belongs to one of them. */
     private static final long QUIET_MS = 1_000;
+
+    /** How long Ctrl-C waits for the clients to close. */
+    private static final long CANCEL_TIMEOUT_S = 30;
 
     private final ClusterUnderTest cluster;
     private final Workload workload;
@@ -30,6 +38,14 @@ final class Drill {
     private final DrillView view;
     private final DrillClients kafka;
     private final ConditionWaiter patience;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean hasTopics;
+    private volatile boolean cancelled;
+
+    /** A drill that shows only the heading of each round, when its fault is about to happen. */
+    public static Drill quiet(ClusterUnderTest cluster, Workload workload, DrillPlan plan, Consumer<String> headings) {
+        return new Drill(cluster, workload, plan, new HeadingsView(headings));
+    }
 
     Drill(ClusterUnderTest cluster, Workload workload, DrillPlan plan, DrillView view) {
         this.cluster = cluster;
@@ -37,14 +53,30 @@ final class Drill {
         this.plan = plan;
         this.view = view;
         this.kafka = new DrillClients(cluster.bootstrap(), workload);
-        this.patience = new ConditionWaiter(plan.timeoutMs(), view::tick);
+        this.patience = new ConditionWaiter(plan.timeoutMs(), this::tick);
     }
 
     /** @throws CommandFailure when the drill cannot run; failures of the cluster are in the result instead */
-    DrillResult run() {
+    public DrillResult run() {
+        try {
+            return runRounds();
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    private void tick() {
+        if (cancelled) {
+            throw new CommandFailure("interrupted");
+        }
+        view.tick();
+    }
+
+    private DrillResult runRounds() {
         view.println("Drill on " + cluster.description());
         requireReachable();
-        kafka.createTopic();
+        kafka.createTopics();
+        hasTopics = true;
         view.println("Topic " + workload.topic() + ": " + workload.partitions() + " partitions, "
                 + workload.replicationFactor() + " replicas, min.insync.replicas " + workload.minInsyncReplicas()
                 + "; " + workload.recordsPerSecond() + " records/s with acks=all, idempotent");
@@ -54,18 +86,35 @@ final class Drill {
                         cluster.zooKeeper().map(ControllerWatch::new).orElse(null);
                 LoadGenerator load = new LoadGenerator(kafka.producer(), workload, ledger);
                 DirectWriter writer = new DirectWriter(workload);
-                LiveConsumer consumer = new LiveConsumer(kafka.groupConsumer(), workload)) {
+                LiveConsumer consumer = new LiveConsumer(kafka.groupConsumer(), workload);
+                TransferLoad transfers =
+                        workload.transactions() ? new TransferLoad(cluster.bootstrap(), workload.topic()) : null) {
             DrillContext context = new DrillContext(
                     cluster, workload, ledger, observer, Optional.ofNullable(watch), writer, patience, view);
             awaitHealth(context);
             startLoad(ledger, load, consumer);
+            Optional.ofNullable(transfers).ifPresent(this::startTransfers);
             List<RoundResult> rounds = new ArrayList<>();
             for (Step step : plan.steps()) {
                 for (int number = 1; number <= step.rounds() && mayGoOn(rounds); number++) {
                     rounds.add(round(context, step, number));
                 }
             }
-            return finish(ledger, load, consumer, rounds);
+            return finish(ledger, load, consumer, Optional.ofNullable(transfers), rounds);
+        }
+    }
+
+    /** Ends the drill and deletes the topics that it has created, for a cluster that outlives it. Any thread. */
+    public void deleteTopics() {
+        cancelled = true;
+        try {
+            // A client that still runs would have the cluster create them again.
+            var unused = ended.await(CANCEL_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (hasTopics) {
+            kafka.deleteTopics();
         }
     }
 
@@ -93,6 +142,11 @@ final class Drill {
         }
     }
 
+    private void startTransfers(TransferLoad transfers) {
+        view.println("Transactions: " + TransferLoad.DESCRIPTION);
+        transfers.start(patience::await);
+    }
+
     private RoundResult round(DrillContext context, Step step, int number) {
         awaitHealth(context);
         balance();
@@ -103,8 +157,9 @@ final class Drill {
         BrokerAddress victim = choose(step.victim().in(number), before, controller);
         boolean recovered = !step.diskFailsIn(number) || new DiskFailure(context, victim).run();
         BrokerView atFault = context.observer().observeWithout(victim).orElse(before);
-        FailureRules rules =
-                new FailureRules(kafka.settingsOf(victim.id()), before.live().size());
+        FailureRules rules = new FailureRules(
+                DrillClients.settingsOf(cluster.bootstrap(), victim.id()),
+                before.live().size());
         DrillRound round = new DrillRound(context, step, number, atFault, controller, victim, rules);
         view.round(round.title());
         view.println(round.expectation());
@@ -165,12 +220,17 @@ final class Drill {
     }
 
     private DrillResult finish(
-            WriteLedger ledger, LoadGenerator load, LiveConsumer consumer, List<RoundResult> rounds) {
+            WriteLedger ledger,
+            LoadGenerator load,
+            LiveConsumer consumer,
+            Optional<TransferLoad> transfers,
+            List<RoundResult> rounds) {
         view.println("");
         view.println("Reading everything back");
         load.finish();
         view.load(null);
-        ReadBack readBack = kafka.readBack(view::tick);
+        Optional<TransferVerdict> transferred = transfers.map(running -> running.finish(patience::await));
+        ReadBack readBack = kafka.readBack(this::tick);
         Verdict verdict = Verifier.verify(ledger.writes(), readBack);
         long inLog = ledger.partitions().stream()
                 .mapToLong(partition -> readBack.distinct(partition.partition()))
@@ -182,14 +242,17 @@ final class Drill {
                 List.copyOf(rounds),
                 longestGaps(rounds),
                 verdict,
-                consumer.distinct());
+                consumer.distinct(),
+                transferred);
     }
 
     /** The longest gap of each partition, without the gaps that the drill itself causes between faults by moving leaders. */
     private List<Long> longestGaps(List<RoundResult> rounds) {
+        List<List<Long>> byRound =
+                rounds.stream().map(RoundResult::longestGapsNanos).toList();
         return IntStream.range(0, workload.partitions())
-                .mapToObj(partition -> rounds.stream()
-                        .map(round -> round.longestGapsNanos().get(partition))
+                .mapToObj(partition -> byRound.stream()
+                        .map(gaps -> gaps.get(partition))
                         .max(Comparator.naturalOrder())
                         .orElse(0L))
                 .toList();

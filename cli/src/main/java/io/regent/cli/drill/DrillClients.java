@@ -31,7 +31,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  *
  * <p>One thread. The threading rules of the created clients are Kafka's.
  */
-final class DrillClients {
+public final class DrillClients {
     private static final long ADMIN_TIMEOUT_S = 60;
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -46,17 +46,19 @@ final class DrillClients {
         this.workload = workload;
     }
 
-    void createTopic() {
-        NewTopic topic = new NewTopic(workload.topic(), workload.partitions(), workload.replicationFactor())
-                .configs(Map.of("min.insync.replicas", Integer.toString(workload.minInsyncReplicas())));
-        try (Admin admin = admin()) {
-            await(admin.createTopics(List.of(topic)).all(), "create the topic " + workload.topic());
+    void createTopics() {
+        List<NewTopic> topics = workload.topics().entrySet().stream()
+                .map(topic -> new NewTopic(topic.getKey(), topic.getValue(), workload.replicationFactor())
+                        .configs(Map.of("min.insync.replicas", Integer.toString(workload.minInsyncReplicas()))))
+                .toList();
+        try (Admin admin = admin(bootstrap)) {
+            await(admin.createTopics(topics).all(), "create the topic " + workload.topic());
         }
     }
 
-    void deleteTopic() {
-        try (Admin admin = admin()) {
-            await(admin.deleteTopics(List.of(workload.topic())).all(), "delete the topic " + workload.topic());
+    void deleteTopics() {
+        try (Admin admin = admin(bootstrap)) {
+            await(admin.deleteTopics(workload.topics().keySet()).all(), "delete the topic " + workload.topic());
         }
     }
 
@@ -66,7 +68,7 @@ final class DrillClients {
      * @return the reason if an election failed; callers retry, as the client does not when the controller has just changed
      */
     Optional<String> electPreferredLeaders() {
-        try (Admin admin = admin()) {
+        try (Admin admin = admin(bootstrap)) {
             var elections = admin.electLeaders(ElectionType.PREFERRED, Set.copyOf(partitions()));
             return await(elections.partitions(), "elect the preferred leaders").values().stream()
                     .flatMap(Optional::stream)
@@ -79,9 +81,9 @@ final class DrillClients {
     }
 
     /** The settings of a broker; empty when they cannot be read. */
-    Map<String, String> settingsOf(int broker) {
+    public static Map<String, String> settingsOf(String bootstrap, int broker) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker));
-        try (Admin admin = admin()) {
+        try (Admin admin = admin(bootstrap)) {
             Map<String, String> settings = new HashMap<>();
             await(admin.describeConfigs(List.of(resource)).all(), "read the settings of broker " + broker)
                     .get(resource)
@@ -101,7 +103,7 @@ final class DrillClients {
                 .toList();
     }
 
-    private Admin admin() {
+    private static Admin admin(String bootstrap) {
         return Admin.create(Map.of("bootstrap.servers", bootstrap, "client.id", "regent-drill"));
     }
 

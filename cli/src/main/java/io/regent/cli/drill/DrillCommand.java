@@ -1,6 +1,9 @@
 package io.regent.cli.drill;
 
+import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Invocation;
+import io.regent.cli.common.ReportFiles;
 import io.regent.cli.drill.fault.Fault;
 import io.regent.cli.drill.fault.Need;
 import io.regent.cli.drill.system.ClusterShape;
@@ -64,8 +67,8 @@ public final class DrillCommand implements Callable<Integer> {
                     + " again.")
     private boolean failingDisks;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write the figures and timelines to a file as well.")
-    private Path json;
+    @Mixin
+    private ReportFiles files;
 
     @Option(
             names = "--override",
@@ -84,7 +87,7 @@ public final class DrillCommand implements Callable<Integer> {
             paramLabel = "MODE",
             description =
                     "The mode of Apache Kafka: ${COMPLETION-CANDIDATES} (default: zookeeper, with --kafka-home)."
-                            + " Without --kafka-home, a clone of Regent's sources fetches Kafka 3.9 for the one and 4.3 for the other with Maven.")
+                            + " Without --kafka-home, a clone of Regent's sources fetches Kafka 3.9 for the one and 4.4 for the other with Maven.")
     private KafkaMode mode;
 
     @Option(
@@ -124,10 +127,13 @@ public final class DrillCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        Invocation invocation =
+                Invocation.of(spec.commandLine().getParseResult().originalArgs());
         Optional<DrillFile> file = Optional.ofNullable(planFile).map(DrillFile::read);
         file.ifPresent(this::takeOptions);
         DrillPlan plan = options.plan(kills, file);
         check(plan);
+        files.check();
         if (failingDisks) {
             plan = plan.withFailingDisks();
         }
@@ -136,15 +142,14 @@ public final class DrillCommand implements Callable<Integer> {
         Workload workload = options.workload();
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
-            DrillResult result = new Drill(cluster, workload, plan, view).run();
-            view.finished(result);
-            if (json != null) {
-                DrillJson.of(result).writeTo(json);
+            Drill drill = new Drill(cluster, workload, plan, view);
+            Runnable tidy = bootstrap != null && !options.keep() ? drill::deleteTopics : () -> {};
+            try (CleanUp topics = new CleanUp("drill-topics", tidy)) {
+                DrillResult result = drill.run();
+                view.finished(result);
+                files.write(DrillJson.of(result), () -> DrillHtml.of(result), invocation);
+                return result.passed() ? 0 : 1;
             }
-            if (bootstrap != null && !options.keep()) {
-                new DrillClients(bootstrap, workload).deleteTopic();
-            }
-            return result.passed() ? 0 : 1;
         }
     }
 

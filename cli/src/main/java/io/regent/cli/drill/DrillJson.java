@@ -2,6 +2,8 @@ package io.regent.cli.drill;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.regent.cli.common.JsonText;
+import io.regent.cli.drill.transfer.TransferFigure;
+import io.regent.cli.drill.transfer.TransferVerdict;
 import java.io.IOException;
 import java.util.List;
 
@@ -10,12 +12,12 @@ import java.util.List;
  *
  * <p>Stateless; any thread.
  */
-final class DrillJson {
+public final class DrillJson {
     private static final double NANOS_PER_MS = 1e6;
 
     private DrillJson() {}
 
-    static JsonText of(DrillResult result) {
+    public static JsonText of(DrillResult result) {
         return json -> drill(json, result);
     }
 
@@ -48,6 +50,9 @@ final class DrillJson {
         }
         json.writeEndArray();
         judgements(json, result.judgements());
+        if (result.transfers().isPresent()) {
+            transfers(json, result.transfers().get());
+        }
         json.writeEndObject();
     }
 
@@ -95,6 +100,13 @@ final class DrillJson {
     private static void round(JsonGenerator json, RoundResult round) throws IOException {
         json.writeStartObject();
         json.writeStringField("fault", round.fault());
+        json.writeStringField("title", round.title());
+        json.writeArrayFieldStart("brokers");
+        for (int broker : round.brokers()) {
+            json.writeNumber(broker);
+        }
+        json.writeEndArray();
+        json.writeNumberField("controllerBefore", round.controllerBefore().brokerId());
         json.writeNumberField("victim", round.victim().id());
         json.writeBooleanField(
                 "victimRuled",
@@ -106,6 +118,7 @@ final class DrillJson {
         }
         json.writeEndArray();
         gaps(json, round.longestGapsNanos());
+        gapTimes(json, round.gaps());
         json.writeBooleanField("recovered", round.recovered());
         json.writeArrayFieldStart("timeline");
         for (Moment moment : round.moments()) {
@@ -113,6 +126,9 @@ final class DrillJson {
             json.writeNumberField("ms", moment.afterNanos() / NANOS_PER_MS);
             json.writeStringField("stage", moment.stage().name());
             json.writeStringField("text", moment.text());
+            if (moment.broker().isPresent()) {
+                json.writeNumberField("broker", moment.broker().getAsInt());
+            }
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -125,5 +141,28 @@ final class DrillJson {
             json.writeNumber(gap / NANOS_PER_MS);
         }
         json.writeEndArray();
+    }
+
+    private static void gapTimes(JsonGenerator json, List<List<Gap>> gaps) throws IOException {
+        json.writeArrayFieldStart("gaps");
+        for (int partition = 0; partition < gaps.size(); partition++) {
+            for (Gap gap : gaps.get(partition)) {
+                json.writeStartObject();
+                json.writeNumberField("partition", partition);
+                json.writeNumberField("fromMs", gap.fromNanos() / NANOS_PER_MS);
+                json.writeNumberField("toMs", gap.toNanos() / NANOS_PER_MS);
+                json.writeEndObject();
+            }
+        }
+        json.writeEndArray();
+    }
+
+    private static void transfers(JsonGenerator json, TransferVerdict verdict) throws IOException {
+        json.writeObjectFieldStart("transactions");
+        for (TransferFigure figure : TransferFigure.values()) {
+            json.writeNumberField(figure.field(), verdict.get(figure));
+        }
+        json.writeBooleanField("passed", verdict.passed());
+        json.writeEndObject();
     }
 }

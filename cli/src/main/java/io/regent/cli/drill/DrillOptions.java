@@ -5,7 +5,6 @@ import static io.regent.cli.common.CommandFailure.requireWithin;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.drill.fault.Need;
 import io.regent.cli.drill.system.ClusterShape;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,12 +17,6 @@ import picocli.CommandLine.Option;
  * <p>Filled by the command line; one thread.
  */
 final class DrillOptions {
-    /**
-     * A record every 20 ms for each partition, which is the resolution of a gap. Twice this rate keeps two slow cores busy before
-     * any kill, and gaps would show the wait for a core.
-     */
-    private static final long DEFAULT_RATE_PER_PARTITION = 50;
-
     private static final int DEFAULT_BROKERS = 3;
     private static final int MAX_BROKERS = 64;
     private static final int ENSEMBLE = 3;
@@ -69,6 +62,12 @@ final class DrillOptions {
             paramLabel = "N",
             description = "Records a second over all partitions (default: 50 a partition).")
     private Long rate;
+
+    @Option(
+            names = "--transactions",
+            description = "Also run transfers between partitions in transactions, and check that each order is carried"
+                    + " out once, the sum is unchanged, and nothing aborted is visible.")
+    private boolean transactions;
 
     @Mixin
     private FaultOptions fault;
@@ -172,13 +171,11 @@ final class DrillOptions {
 
     /** A workload with a new topic at each call. */
     Workload workload() {
-        long run = new SecureRandom().nextLong();
-        return new Workload(
-                "regent-drill-" + Long.toHexString(run),
-                run,
+        return Workload.onNewTopic(
                 partitions,
                 replicationFactor,
                 minInsyncReplicas,
-                rate == null ? DEFAULT_RATE_PER_PARTITION * partitions : rate);
+                rate == null ? Workload.DEFAULT_RATE_PER_PARTITION * partitions : rate,
+                transactions);
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
  * @param steps the faults, in order
  * @param timeoutMs the longest wait for the cluster to recover before the drill gives up
  */
-record DrillPlan(List<Step> steps, long timeoutMs) {
+public record DrillPlan(List<Step> steps, long timeoutMs) {
     /** Before each fourth round of each step, the first one included, one of the victim's log directories fails. */
     DrillPlan withFailingDisks() {
         return new DrillPlan(steps.stream().map(Step::withFailingDisks).toList(), timeoutMs);

@@ -1,7 +1,9 @@
 package io.regent.cli.drill;
 
 import io.regent.cli.common.Spread;
+import io.regent.cli.drill.transfer.TransferVerdict;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of a drill.
@@ -12,14 +14,16 @@ import java.util.List;
  * @param longestGapsNanos for each partition, the longest time between two acknowledged writes around any of the faults
  * @param verdict what became of the records
  * @param consumed distinct records that the consumer group received
+ * @param transfers what became of the transactional load, if there was one
  */
-record DrillResult(
+public record DrillResult(
         String cluster,
         Workload workload,
         List<RoundResult> rounds,
         List<Long> longestGapsNanos,
         Verdict verdict,
-        long consumed) {
+        long consumed,
+        Optional<TransferVerdict> transfers) {
     long longestGapNanos() {
         return longestGapsNanos.stream().mapToLong(Long::longValue).max().orElse(0);
     }
@@ -35,7 +39,7 @@ record DrillResult(
     }
 
     /** What became of each fault. */
-    List<Judgement> judgements() {
+    public List<Judgement> judgements() {
         return Judgement.of(rounds);
     }
 
@@ -43,11 +47,16 @@ record DrillResult(
         return judgements().stream().allMatch(Judgement::asExpected);
     }
 
-    /**
-     * Whether no acknowledged record is lost, the log holds no foreign records, and the cluster recovered after each fault, as it
-     * should.
-     */
+    /** Whether no acknowledged record is lost, the log holds no foreign ones, transactions held, and the cluster always recovered. */
+    public boolean unharmed() {
+        return verdict.nothingLost()
+                && verdict.foreign() == 0
+                && transfers.map(TransferVerdict::passed).orElse(true)
+                && recovered();
+    }
+
+    /** Whether the cluster is unharmed, and did what it should. */
     boolean passed() {
-        return verdict.nothingLost() && verdict.foreign() == 0 && recovered() && asExpected();
+        return unharmed() && asExpected();
     }
 }

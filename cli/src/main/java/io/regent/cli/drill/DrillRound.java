@@ -40,6 +40,9 @@ final class DrillRound implements Scene {
     /** By then the connection to a dead process has closed. The connection to a lost host may never close. */
     private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Up to so many intervals between two records, a gap is the jitter of a healthy cluster. */
+    private static final int USUAL_INTERVALS = 4;
+
     private final DrillContext context;
     private final Step step;
     private final int number;
@@ -114,7 +117,7 @@ final class DrillRound implements Scene {
         if (!recovered) {
             context.ledger().noteSilenceUntil(System.nanoTime());
         }
-        List<Long> gapsUntilRecovery = longestGaps();
+        List<List<Gap>> gapsUntilRecovery = longestGaps();
         context.waiter().sleep(fault.lastsMs());
         recovered &= fault.undo(this);
         context.controllerWatch().ifPresent(watch -> watch.listen(null));
@@ -123,15 +126,21 @@ final class DrillRound implements Scene {
         return result(recovered, fault.effect() == Effect.SILENCE ? gapsUntilRecovery : longestGaps());
     }
 
-    private List<Long> longestGaps() {
+    private List<List<Gap>> longestGaps() {
         return context.ledger().partitions().stream()
-                .map(PartitionLedger::roundLongestGapNanos)
+                .map(partition ->
+                        partition.roundGaps(USUAL_INTERVALS * context.workload().intervalNanos()))
+                .map(gaps -> gaps.stream()
+                        .map(gap -> gap.since(timeline.killedNanos()))
+                        .toList())
                 .toList();
     }
 
-    private RoundResult result(boolean recovered, List<Long> longestGaps) {
+    private RoundResult result(boolean recovered, List<List<Gap>> longestGaps) {
         return new RoundResult(
                 step.fault().name(),
+                title(),
+                brokers().stream().map(BrokerAddress::id).toList(),
                 expected,
                 victim,
                 controllerBefore,
@@ -246,8 +255,12 @@ final class DrillRound implements Scene {
     private void markMetadataChanges(BrokerView metadata, long now) {
         ActiveController controller = metadata.controller();
         boolean watched = context.controllerWatch().isPresent();
-        if (!watched && victimWasController() && controller.exists() && controller.brokerId() != victim.id()) {
-            timeline.markOnce(Stage.ELECTED, now, TermMarks.text(controllerBefore, controller));
+        if (!watched
+                && victimWasController()
+                && controller.exists()
+                && controller.brokerId() != victim.id()
+                && !timeline.reached(Stage.ELECTED)) {
+            timeline.mark(Stage.ELECTED, now, controller.brokerId(), TermMarks.text(controllerBefore, controller));
         }
         if (expected.otherLeaders()
                 && metadata.ledWithout(victim.id(), context.workload().partitions())) {
@@ -337,9 +350,19 @@ final class DrillRound implements Scene {
 
     @Override
     public void mark(Stage stage, String text) {
-        boolean first = timeline.all().isEmpty();
-        timeline.mark(stage, first ? timeline.killedNanos() : System.nanoTime(), text);
+        timeline.mark(stage, markNanos(), text);
         show();
+    }
+
+    @Override
+    public void mark(Stage stage, BrokerAddress broker, String text) {
+        timeline.mark(stage, markNanos(), broker.id(), text);
+        show();
+    }
+
+    /** The first mark is the fault itself, even if a watch has seen its effect before the call returned that caused it. */
+    private long markNanos() {
+        return shown == 0 ? timeline.killedNanos() : System.nanoTime();
     }
 
     @Override
@@ -360,6 +383,7 @@ final class DrillRound implements Scene {
         });
         mark(
                 inSync ? Stage.REJOINED : Stage.GAVE_UP,
+                broker,
                 "broker " + broker.id()
                         + (inSync
                                 ? ", of every partition that it holds"

@@ -1,5 +1,7 @@
 package io.regent.cli.drill;
 
+import io.regent.cli.drill.transfer.TransferFigure;
+import io.regent.cli.drill.transfer.TransferVerdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +11,7 @@ import java.util.Locale;
  *
  * <p>Pure; any thread.
  */
-final class DrillText {
+public final class DrillText {
     private static final int BAR_WIDTH = 40;
     private static final int MAX_BARS = 48;
     private static final int NANOS_PER_MS = 1_000_000;
@@ -71,9 +73,19 @@ final class DrillText {
             lines.add(figure("foreign", verdict.foreign(), "records that this drill did not write there"));
         }
         verdict.lostSamples().forEach(sample -> lines.add("  lost: " + sample));
+        result.transfers().ifPresent(transfers -> lines.addAll(transfers(transfers)));
         lines.add("");
         result.judgements().forEach(judgement -> lines.add(judgement.text()));
         lines.add(conclusion(result));
+        return lines;
+    }
+
+    private static List<String> transfers(TransferVerdict verdict) {
+        List<String> lines = new ArrayList<>(List.of("", "Transactions"));
+        for (TransferFigure figure : TransferFigure.values()) {
+            lines.add(String.format(Locale.ROOT, "  %-36s %8d", figure.label(), verdict.get(figure)));
+        }
+        lines.add(verdict.text());
         return lines;
     }
 
@@ -82,7 +94,7 @@ final class DrillText {
                 .stripTrailing();
     }
 
-    static String conclusion(DrillResult result) {
+    public static String conclusion(DrillResult result) {
         if (!result.verdict().nothingLost()) {
             return "FAILED: " + result.verdict().lost() + " acknowledged records are lost.";
         }
@@ -91,6 +103,9 @@ final class DrillText {
         }
         if (!result.recovered()) {
             return "FAILED: the cluster did not recover in time.";
+        }
+        if (result.transfers().isPresent() && !result.transfers().get().passed()) {
+            return "FAILED: " + result.transfers().get().text();
         }
         if (!result.asExpected()) {
             return "FAILED: nothing acknowledged was lost, but the cluster did not do what it should.";

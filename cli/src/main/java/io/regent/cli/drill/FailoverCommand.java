@@ -1,15 +1,13 @@
 package io.regent.cli.drill;
 
+import io.regent.cli.common.Invocation;
+import io.regent.cli.common.ReportFiles;
 import io.regent.cli.drill.system.ClusterShape;
 import io.regent.cli.drill.system.ClusterUnderTest;
 import io.regent.cli.drill.system.DrilledSystem;
-import io.regent.cli.drill.system.KafkaMode;
 import java.io.PrintWriter;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -30,18 +28,15 @@ import picocli.CommandLine.Spec;
                     + " leader of their quorum. Exits 1 when a record is lost or a cluster does not recover.",
             "",
             "Without --kafka-home and --kraft-home, a clone of Regent's sources fetches Apache Kafka with Maven into"
-                    + " it-tests/peers/kafka-3.9 and it-tests/peers/kafka-4.3. It runs without logging, Regent with its own."
+                    + " it-tests/peers/kafka-3.9 and it-tests/peers/kafka-4. It runs without logging, Regent with its own."
         })
 public final class FailoverCommand implements Callable<Integer> {
-    /** The systems that can be compared. */
-    enum SystemName {
-        regent,
-        zookeeper,
-        kraft
-    }
 
     @Mixin
     private DrillOptions options;
+
+    @Mixin
+    private SystemOptions chosen;
 
     @Option(
             names = "--kills",
@@ -50,66 +45,35 @@ public final class FailoverCommand implements Callable<Integer> {
             description = "Kills in each cluster, one after the other (default: 3).")
     private int kills;
 
-    @Option(
-            names = "--only",
-            paramLabel = "SYSTEM,...",
-            split = ",",
-            description = "Run only on these: ${COMPLETION-CANDIDATES}.")
-    private List<SystemName> only = List.of(SystemName.values());
-
-    @Option(
-            names = "--kafka-home",
-            paramLabel = "DIR",
-            description =
-                    "The Kafka in ZooKeeper mode: an unpacked Kafka 3.x distribution, or a directory with its jars.")
-    private Path kafkaHome;
-
-    @Option(
-            names = "--kraft-home",
-            paramLabel = "DIR",
-            description =
-                    "The Kafka in KRaft mode: an unpacked distribution, 3.3 or newer, or a directory with its jars.")
-    private Path kraftHome;
-
-    @Option(names = "--json", paramLabel = "FILE", description = "Write the figures and timelines to a file as well.")
-    private Path json;
+    @Mixin
+    private ReportFiles files;
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public Integer call() {
+        Invocation invocation =
+                Invocation.of(spec.commandLine().getParseResult().originalArgs());
+        files.check();
         DrillPlan plan = options.plan(kills, Optional.empty());
         ClusterShape shape = options.shape(plan, false, Map.of());
-        if (only.contains(SystemName.kraft)) {
+        if (chosen.names().contains(SystemOptions.Name.kraft)) {
             options.requireNoZooKeeper(plan);
         }
         PrintWriter out = spec.commandLine().getOut();
         // Find all systems first, so that a wrong directory is reported at once and not after the first drill.
-        List<DrilledSystem> systems = systems(out);
+        List<DrilledSystem> systems =
+                chosen.names().stream().map(name -> chosen.find(name, out)).toList();
         List<FailoverResult> results = new ArrayList<>();
         for (DrilledSystem system : systems) {
             results.add(new FailoverResult(system.name(), drilled(system, plan, shape, out)));
             out.println();
         }
-        out.println(machine());
+        out.println("On " + invocation.machine());
         new FailoverReport(results).lines().forEach(out::println);
-        if (json != null) {
-            DrillJson.of(results).writeTo(json);
-        }
+        files.write(DrillJson.of(results), () -> FailoverHtml.of(results), invocation);
         return results.stream().allMatch(result -> result.drill().passed()) ? 0 : 1;
-    }
-
-    private List<DrilledSystem> systems(PrintWriter out) {
-        return only.stream()
-                .distinct()
-                .sorted()
-                .map(who -> switch (who) {
-                    case regent -> DrilledSystem.regent();
-                    case zookeeper -> DrilledSystem.kafka(KafkaMode.zookeeper, kafkaHome, out);
-                    case kraft -> DrilledSystem.kafka(KafkaMode.kraft, kraftHome, out);
-                })
-                .toList();
     }
 
     private DrillResult drilled(DrilledSystem system, DrillPlan plan, ClusterShape shape, PrintWriter out) {
@@ -119,16 +83,5 @@ public final class FailoverCommand implements Callable<Integer> {
             view.finished(result);
             return result;
         }
-    }
-
-    private static String machine() {
-        var system = ManagementFactory.getOperatingSystemMXBean();
-        return String.format(
-                Locale.ROOT,
-                "On %d cores, %s %s, JDK %s",
-                system.getAvailableProcessors(),
-                system.getName(),
-                system.getVersion(),
-                Runtime.version());
     }
 }

@@ -3,6 +3,7 @@ package io.regent.cli.drill;
 import io.regent.cli.common.Spread;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.drill.fault.Stage;
+import io.regent.cli.drill.transfer.TransferFigure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +21,13 @@ record FailoverReport(List<FailoverResult> results) {
     private static final String NOTHING = "-";
 
     List<String> lines() {
+        List<String> lines = new ArrayList<>(table().lines());
+        lines.add("");
+        results.forEach(result -> lines.add(result.name() + ": " + DrillText.conclusion(result.drill())));
+        return lines;
+    }
+
+    TextTable table() {
         List<RoundResult> rounds = results.get(0).drill().rounds();
         String fault = rounds.get(0).fault();
         TextTable table = new TextTable(row(
@@ -37,10 +45,16 @@ record FailoverReport(List<FailoverResult> results) {
         count(table, "Records acknowledged", Verdict::acknowledged);
         count(table, "Records lost", Verdict::lost);
         count(table, "Records duplicated", Verdict::duplicated);
-        List<String> lines = new ArrayList<>(table.lines());
-        lines.add("");
-        results.forEach(result -> lines.add(result.name() + ": " + DrillText.conclusion(result.drill())));
-        return lines;
+        if (results.getFirst().drill().transfers().isPresent()) {
+            for (TransferFigure figure : TransferFigure.values()) {
+                table.row(row(
+                        figure.label(),
+                        result -> Long.toString(
+                                result.drill().transfers().orElseThrow().get(figure)),
+                        other -> ""));
+            }
+        }
+        return table;
     }
 
     private void times(TextTable table, String title, Function<FailoverResult, long[]> figures) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The events of one failover, with their times since the kill.
@@ -26,6 +27,11 @@ final class FailoverTimeline {
 
     synchronized void mark(Stage stage, long atNanos, String text) {
         moments.add(new Moment(stage, atNanos - killedNanos, text));
+    }
+
+    /** Adds an event by which a broker fails, returns or is elected. */
+    synchronized void mark(Stage stage, long atNanos, int broker, String text) {
+        moments.add(new Moment(stage, atNanos - killedNanos, text, OptionalInt.of(broker)));
     }
 
     /** Adds an event, unless this stage was reached before. Returns whether it was added. */

@@ -18,7 +18,7 @@ import java.util.Map;
  * @param waitedMs the median over the rounds of the longest time that a partition waited for a write
  * @param differences how the cluster differed from that; empty when it did not
  */
-record Judgement(String fault, Expectation expected, long waitedMs, List<String> differences) {
+public record Judgement(String fault, Expectation expected, long waitedMs, List<String> differences) {
     private static final long NANOS_PER_MS = 1_000_000;
 
     private record Key(String fault, Expectation expected) {}
@@ -49,12 +49,12 @@ record Judgement(String fault, Expectation expected, long waitedMs, List<String>
         return new Judgement(key.fault, key.expected, waitedMs, differences);
     }
 
-    boolean asExpected() {
+    public boolean asExpected() {
         return differences.isEmpty();
     }
 
     /** One line for people. */
-    String text() {
+    public String text() {
         return fault + ": "
                 + (asExpected()
                         ? "as expected, " + expected.text() + " (" + waitedMs + " ms)"

@@ -3,7 +3,9 @@ package io.regent.cli.drill;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Records the writes to one partition: sent, acknowledged, and the longest time between two acknowledgements.
@@ -17,7 +19,11 @@ final class PartitionLedger {
     /** Five seconds, which fit on a terminal of 80 columns. */
     static final int BUCKETS = 50;
 
+    /** Of one round: enough for each broker of a small cluster to leave and return. */
+    static final int MAX_GAPS = 8;
+
     private final int partition;
+    private final List<Gap> roundGaps = new ArrayList<>();
     private final BitSet acknowledged = new BitSet();
     private final BitSet direct = new BitSet();
     private final long[] bucketOf = new long[BUCKETS];
@@ -26,7 +32,6 @@ final class PartitionLedger {
     private boolean started;
     private long firstBucket;
     private long longestGapNanos;
-    private long roundLongestGapNanos;
     private long killedNanos = Long.MAX_VALUE;
     private long firstAckAfterKillNanos;
 
@@ -54,7 +59,7 @@ final class PartitionLedger {
     synchronized void acknowledged(int sequence, long sentNanos, long nowNanos) {
         acknowledged.set(sequence);
         if (started) {
-            note(nowNanos - lastAckNanos);
+            note(new Gap(lastAckNanos, nowNanos));
         } else {
             firstBucket = bucket(nowNanos);
         }
@@ -66,16 +71,25 @@ final class PartitionLedger {
         }
     }
 
-    private void note(long gapNanos) {
-        longestGapNanos = Math.max(longestGapNanos, gapNanos);
-        roundLongestGapNanos = Math.max(roundLongestGapNanos, gapNanos);
+    private void note(Gap gap) {
+        longestGapNanos = Math.max(longestGapNanos, gap.nanos());
+        if (roundGaps.size() == MAX_GAPS && gap.nanos() <= roundGaps.getLast().nanos()) {
+            return;
+        }
+        // A silence that was noted while it lasted has grown.
+        roundGaps.removeIf(known -> known.fromNanos() == gap.fromNanos() && known.nanos() <= gap.nanos());
+        roundGaps.add(gap);
+        roundGaps.sort(Comparator.comparingLong(Gap::nanos).reversed());
+        if (roundGaps.size() > MAX_GAPS) {
+            roundGaps.removeLast();
+        }
     }
 
     /** Starts a round: {@link #writableAgainNanos} is then the first acknowledgement of a record sent after the kill. */
     synchronized void killed(long atNanos) {
         killedNanos = atNanos;
         firstAckAfterKillNanos = 0;
-        roundLongestGapNanos = 0;
+        roundGaps.clear();
     }
 
     /**
@@ -95,7 +109,7 @@ final class PartitionLedger {
     /** Counts the time since the last acknowledgement as a gap, for partitions that take no more writes. */
     synchronized void noteSilenceUntil(long nowNanos) {
         if (started) {
-            note(nowNanos - lastAckNanos);
+            note(new Gap(lastAckNanos, nowNanos));
         }
     }
 
@@ -103,8 +117,11 @@ final class PartitionLedger {
         return longestGapNanos;
     }
 
-    synchronized long roundLongestGapNanos() {
-        return roundLongestGapNanos;
+    /** The longest gap of this round, and then those of the next longest that exceed this time. */
+    synchronized List<Gap> roundGaps(long usualNanos) {
+        return Stream.concat(
+                        roundGaps.stream().limit(1), roundGaps.stream().skip(1).filter(gap -> gap.nanos() > usualNanos))
+                .toList();
     }
 
     synchronized int sent() {

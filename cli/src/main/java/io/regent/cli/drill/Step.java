@@ -17,7 +17,8 @@ import java.util.OptionalLong;
  * @param expectedMs how long a partition may wait for a write, if the user knows better than the rules
  * @param failingDisks whether a log directory of the victim fails before some of the rounds
  */
-record Step(Fault fault, Victim victim, int rounds, long pauseMs, OptionalLong expectedMs, boolean failingDisks) {
+public record Step(
+        Fault fault, Victim victim, int rounds, long pauseMs, OptionalLong expectedMs, boolean failingDisks) {
     /** Not a multiple of the three kinds of victims, so that each kind loses a log directory at some time. */
     private static final int ROUNDS_A_DISK = 4;
 

@@ -24,7 +24,7 @@ final class TermMarks implements ControllerWatch.Listener {
 
     @Override
     public void elected(ActiveController controller, long nanos) {
-        timeline.mark(Stage.ELECTED, nanos, text(before, controller));
+        timeline.mark(Stage.ELECTED, nanos, controller.brokerId(), text(before, controller));
     }
 
     static String text(ActiveController before, ActiveController controller) {

@@ -13,7 +13,7 @@ import java.util.List;
  * @param foreign records in the log that this drill did not write there
  * @param lostSamples descriptions of some lost records
  */
-record Verdict(
+public record Verdict(
         long acknowledged,
         Unknown unknown,
         long lost,

@@ -6,8 +6,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -79,16 +81,21 @@ public final class BrokerProbe implements AutoCloseable {
      * metadata, without its epoch.
      */
     public ActiveController controller() throws IOException {
-        if (hasQuorum == null) {
-            hasQuorum = supportsDescribeQuorum();
-        }
-        if (hasQuorum) {
-            return quorumLeader();
+        if (isKRaft()) {
+            return quorum().map(quorum -> new ActiveController(quorum.leaderId(), quorum.leaderEpoch()))
+                    .orElse(ActiveController.NONE);
         }
         MetadataResponse metadata = metadata(List.of());
         return metadata.controller() == null
                 ? ActiveController.NONE
                 : new ActiveController(metadata.controller().id(), ActiveController.UNKNOWN_EPOCH);
+    }
+
+    public boolean isKRaft() throws IOException {
+        if (hasQuorum == null) {
+            hasQuorum = supportsDescribeQuorum();
+        }
+        return hasQuorum;
     }
 
     private boolean supportsDescribeQuorum() throws IOException {
@@ -99,7 +106,8 @@ public final class BrokerProbe implements AutoCloseable {
         return response.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null;
     }
 
-    private ActiveController quorumLeader() throws IOException {
+    /** What DescribeQuorum says in KRaft mode; empty while the quorum has no leader. */
+    public Optional<DescribeQuorumResponseData.PartitionData> quorum() throws IOException {
         DescribeQuorumRequestData request =
                 DescribeQuorumRequest.singletonRequest(new org.apache.kafka.common.TopicPartition(QUORUM_TOPIC, 0));
         DescribeQuorumResponse response = (DescribeQuorumResponse) send(
@@ -108,12 +116,10 @@ public final class BrokerProbe implements AutoCloseable {
                 new DescribeQuorumRequest.Builder(request).build(DESCRIBE_QUORUM_VERSION));
         if (response.data().errorCode() != Errors.NONE.code()
                 || response.data().topics().isEmpty()) {
-            return ActiveController.NONE;
+            return Optional.empty();
         }
         var partition = response.data().topics().get(0).partitions().get(0);
-        return partition.leaderId() < 0
-                ? ActiveController.NONE
-                : new ActiveController(partition.leaderId(), partition.leaderEpoch());
+        return partition.leaderId() < 0 ? Optional.empty() : Optional.of(partition);
     }
 
     /** Sends a request and waits for its response. */

@@ -1,7 +1,9 @@
 package io.regent.cli.node;
 
+import io.regent.cli.common.BoundProcess;
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * What a JVM has stored of a start and a failover, so that others need not do it again: loaded and linked classes and, from Java 25
@@ -75,11 +76,8 @@ public record ClassArchive(Path file) {
         try {
             Files.createDirectories(file.getParent());
             Files.deleteIfExists(file);
-            Path cluster = Files.createTempDirectory("regent-prepare-");
-            try {
-                recordWith(cluster);
-            } finally {
-                Utils.delete(cluster.toFile());
+            try (TemporaryDirectory cluster = new TemporaryDirectory("regent-prepare-")) {
+                recordWith(cluster.path());
             }
             deleteOldest();
         } catch (IOException e) {
@@ -96,7 +94,7 @@ public record ClassArchive(Path file) {
         // other.
         List<String> command = RegentJvm.command(List.of("-Xmx1g", store), "warm-up", "--dir", cluster.toString());
         Path log = file.resolveSibling("prepare.log");
-        Process process = new ProcessBuilder(command)
+        Process process = new ProcessBuilder(BoundProcess.command(command))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

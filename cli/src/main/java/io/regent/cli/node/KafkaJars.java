@@ -1,12 +1,15 @@
 package io.regent.cli.node;
 
+import io.regent.cli.common.BoundProcess;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Downloads Apache Kafka with Maven, for commands that are given no Kafka distribution. Only a clone of the sources can do that.
@@ -21,7 +24,7 @@ public final class KafkaJars {
         LAST_WITH_ZOOKEEPER(
                 "kafka-3.9", "Apache Kafka 3.x is needed: unpack it, and name its directory with --kafka-home"),
         NEWEST(
-                "kafka-4.3",
+                "kafka-4",
                 "Apache Kafka 4.x is needed: unpack it, and name its directory with --kraft-home, for a drill with"
                         + " --kafka-home");
 
@@ -53,7 +56,9 @@ public final class KafkaJars {
     public static Path fetched(Line line, PrintWriter out) {
         Path peer = Home.directory().resolve("it-tests").resolve("peers").resolve(line.project);
         Path jars = peer.resolve("target").resolve("lib");
-        if (Files.isDirectory(jars)) {
+        // A fetch that was cut off leaves some of the jars, and this file.
+        Path unfinished = jars.resolveSibling("fetch.unfinished");
+        if (Files.isDirectory(jars) && !Files.exists(unfinished)) {
             return jars;
         }
         if (!Home.isClone()) {
@@ -63,7 +68,10 @@ public final class KafkaJars {
         Path log = peer.resolve("target").resolve("fetch.log");
         try {
             Files.createDirectories(log.getParent());
+            Files.writeString(unfinished, "");
+            Utils.delete(jars.toFile());
             run(peer.resolve("pom.xml"), log);
+            Files.deleteIfExists(unfinished);
         } catch (IOException e) {
             throw new CommandFailure(
                     "cannot fetch Apache Kafka: " + e.getMessage() + " (or name a distribution that is here)", e);
@@ -75,7 +83,8 @@ public final class KafkaJars {
     }
 
     private static void run(Path pom, Path log) throws IOException, InterruptedException {
-        Process maven = new ProcessBuilder("mvn", "-q", "-B", "-f", pom.toString(), "generate-resources")
+        Process maven = new ProcessBuilder(
+                        BoundProcess.command(List.of("mvn", "-q", "-B", "-f", pom.toString(), "generate-resources")))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

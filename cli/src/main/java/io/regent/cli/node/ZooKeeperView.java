@@ -67,13 +67,19 @@ public final class ZooKeeperView implements AutoCloseable {
      * @throws CommandFailure when the partition does not exist
      */
     public int leaderOf(String topic, int partition) {
+        PartitionState state = stateOf(topic, partition);
+        return state.hasLeader() ? state.leader() : ActiveController.NO_BROKER;
+    }
+
+    /** @throws CommandFailure when the partition does not exist */
+    public PartitionState stateOf(String topic, int partition) {
         PartitionId id = new PartitionId(topic, partition);
         PartitionState state = read(
                 PartitionStateZnode.path(id), bytes -> PartitionStateZnode.decode(id, bytes, 0), PartitionState.NONE);
         if (!state.exists()) {
             throw new CommandFailure("there is no partition " + topic + "-" + partition);
         }
-        return state.hasLeader() ? state.leader() : ActiveController.NO_BROKER;
+        return state;
     }
 
     /** The ids of the registered brokers. */

@@ -81,6 +81,9 @@ public final class TrafficCommand implements Callable<Integer> {
             description = "Also measure the Regent of this package or built clone; may be repeated.")
     private List<Path> regentHomes = new ArrayList<>();
 
+    @Option(names = "--scraped", description = "Also measure a Regent whose /metrics are read each second.")
+    private boolean scraped;
+
     @Spec
     private CommandSpec spec;
 
@@ -90,12 +93,19 @@ public final class TrafficCommand implements Callable<Integer> {
         requireWithin("--warm-up", warmUpRounds, 0, MAX_ROUNDS);
         requireWithin("--seconds", seconds, 1, MAX_SECONDS);
         requireWithin("--brokers", brokers, 1, MAX_BROKERS);
+        if (scraped && brokers > 1) {
+            throw new CommandFailure("--scraped measures one broker: leave out --brokers");
+        }
         PrintWriter out = spec.commandLine().getOut();
         ClusterShape shape = new ClusterShape(brokers, 1, 1, false, false, SETTINGS, false);
         Map<String, ClusterUnderTest> clusters = new LinkedHashMap<>();
-        try {
-            for (DrilledSystem system : systems(out)) {
+        try (Scraper scraper = new Scraper()) {
+            List<DrilledSystem> systems = systems(out);
+            for (DrilledSystem system : systems) {
                 clusters.computeIfAbsent(system.name(), name -> system.start(shape, out::println));
+            }
+            if (scraped) {
+                clusters.put("Regent, scraped", scraper.start(systems.getFirst(), SETTINGS, out::println));
             }
             measure(clusters, out).lines().forEach(out::println);
         } finally {

@@ -5,21 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.cli.drill.fault.Expectation;
 import io.regent.cli.drill.fault.Stage;
 import io.regent.cli.drill.system.BrokerAddress;
+import io.regent.cli.drill.transfer.TransferFigure;
+import io.regent.cli.drill.transfer.TransferVerdict;
 import io.regent.cli.node.ActiveController;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DrillTextTest {
     private static final long MS = 1_000_000;
     private static final long LIMIT_MS = 1_000;
-    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200);
+    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200, false);
 
     private static DrillResult result(Verdict verdict, boolean recovered) {
         RoundResult round = round(160, recovered);
-        return new DrillResult("c", WORKLOAD, List.of(round), List.of(10 * MS, 160 * MS), verdict, 100);
+        return new DrillResult(
+                "c", WORKLOAD, List.of(round), List.of(10 * MS, 160 * MS), verdict, 100, Optional.empty());
     }
 
     private static RoundResult round(long gapMs) {
@@ -29,12 +34,14 @@ class DrillTextTest {
     private static RoundResult round(long gapMs, boolean recovered) {
         return new RoundResult(
                 "kill",
+                "title",
+                List.of(1, 2, 3),
                 new Expectation(Expectation.Controller.EITHER, true, LIMIT_MS, "rule"),
                 new BrokerAddress(2, "127.0.0.1", 9093),
                 new ActiveController(2, 1),
                 List.of(1),
                 List.of(new Moment(Stage.KILLED, 0, "broker 2")),
-                List.of(10 * MS, gapMs * MS),
+                SampleDrills.gaps(10, gapMs),
                 recovered);
     }
 
@@ -58,7 +65,8 @@ class DrillTextTest {
     @Test
     void severalKillsHaveTheMedianOfTheirLongestGaps() {
         List<RoundResult> rounds = List.of(round(200), round(900), round(100), round(300));
-        DrillResult result = new DrillResult("c", WORKLOAD, rounds, List.of(900 * MS), verdict(0, 0), 100);
+        DrillResult result =
+                new DrillResult("c", WORKLOAD, rounds, List.of(900 * MS), verdict(0, 0), 100, Optional.empty());
 
         assertThat(DrillText.figures(result)).anyMatch(line -> line.matches(" *in the median +250 +ms .*"));
     }
@@ -74,8 +82,8 @@ class DrillTextTest {
 
     @Test
     void aDrillFailsWhenTheClusterDoesNotDoWhatItShould() {
-        DrillResult late =
-                new DrillResult("c", WORKLOAD, List.of(round(LIMIT_MS + 1)), List.of(0L), verdict(0, 0), 100);
+        DrillResult late = new DrillResult(
+                "c", WORKLOAD, List.of(round(LIMIT_MS + 1)), List.of(0L), verdict(0, 0), 100, Optional.empty());
 
         assertThat(late.passed()).isFalse();
         assertThat(DrillText.figures(late))
@@ -110,5 +118,14 @@ class DrillTextTest {
     void theFileForProgramsHoldsFiguresAndTimeline() throws IOException {
         assertThat(DrillJson.of(result(verdict(0, 0), true)).text())
                 .contains("\"longestGapMs\" : 160.0", "\"lost\" : 0", "\"stage\" : \"KILLED\"", "\"passed\" : true");
+    }
+
+    @Test
+    void aDrillFailsWhenItsTransactionsDoNotHold() {
+        DrillResult result =
+                SampleDrills.with(result(verdict(0, 0), true), new TransferVerdict(Map.of(TransferFigure.SUM, -5L)));
+
+        assertThat(result.passed()).isFalse();
+        assertThat(DrillText.figures(result)).endsWith("FAILED: Change of the sum of all accounts: -5.");
     }
 }

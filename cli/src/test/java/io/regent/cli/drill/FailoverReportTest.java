@@ -10,12 +10,13 @@ import io.regent.cli.node.ActiveController;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class FailoverReportTest {
     private static final long MS = 1_000_000;
-    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200);
+    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200, false);
 
     private static FailoverResult drill(String name, long lost, long... gapsMs) {
         List<RoundResult> rounds =
@@ -25,7 +26,8 @@ class FailoverReportTest {
 
     private static FailoverResult result(String name, long lost, List<RoundResult> rounds) {
         Verdict verdict = new Verdict(1_000, new Verdict.Unknown(0, 0), lost, 0, 0, 0, List.of());
-        return new FailoverResult(name, new DrillResult(name, WORKLOAD, rounds, List.of(0L, 0L), verdict, 1_000));
+        return new FailoverResult(
+                name, new DrillResult(name, WORKLOAD, rounds, List.of(0L, 0L), verdict, 1_000, Optional.empty()));
     }
 
     private static RoundResult round(long gapMs, boolean elected) {
@@ -40,12 +42,14 @@ class FailoverReportTest {
         }
         return new RoundResult(
                 "kill",
+                "title",
+                List.of(1, 2, 3),
                 new Expectation(Expectation.Controller.EITHER, true, Expectation.NO_LIMIT, "rule"),
                 new BrokerAddress(2, "127.0.0.1", 9093),
                 new ActiveController(2, 1),
                 List.of(1),
                 moments,
-                List.of(10 * MS, gapMs * MS),
+                SampleDrills.gaps(10, gapMs),
                 true);
     }
 

@@ -11,17 +11,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class JudgementTest {
-    private static final long MS = 1_000_000;
 
     private static RoundResult round(String fault, Controller controller, long waitedMs, Stage... seen) {
         return new RoundResult(
                 fault,
+                "title",
+                List.of(1, 2, 3),
                 new Expectation(controller, true, 100, "rule"),
                 new BrokerAddress(1, "127.0.0.1", 9092),
                 ActiveController.NONE,
                 List.of(),
                 List.of(seen).stream().map(stage -> new Moment(stage, 0, "")).toList(),
-                List.of(waitedMs * MS),
+                SampleDrills.gaps(waitedMs),
                 true);
     }
 

@@ -59,7 +59,7 @@ class PartitionLedgerTest {
         assertThat(ledger.writableAgainNanos()).isZero();
         acknowledge(121, 320);
         assertThat(ledger.writableAgainNanos()).isEqualTo(320 * MS);
-        assertThat(ledger.roundLongestGapNanos()).isEqualTo(215 * MS);
+        assertThat(ledger.roundGaps(0).getFirst().nanos()).isEqualTo(215 * MS);
     }
 
     @Test
@@ -68,7 +68,7 @@ class PartitionLedgerTest {
         acknowledge(10, 901);
         ledger.killed(1_000 * MS);
         acknowledge(1_010, 1_101);
-        assertThat(ledger.roundLongestGapNanos()).isEqualTo(200 * MS);
+        assertThat(ledger.roundGaps(0).getFirst().nanos()).isEqualTo(200 * MS);
         assertThat(ledger.longestGapNanos()).isEqualTo(900 * MS);
     }
 
@@ -106,5 +106,20 @@ class PartitionLedgerTest {
                         PartitionLedger.Tenth.WRITTEN,
                         PartitionLedger.Tenth.SILENT);
         assertThat(ledger.recentTenths(60_000 * MS)).containsOnly(PartitionLedger.Tenth.SILENT);
+    }
+
+    @Test
+    void aRoundKeepsItsLongestGapsAndASilenceOnlyOnce() {
+        for (int sequence = 0; sequence <= 50; sequence++) {
+            ledger.acknowledged(sequence, 0, sequence * 20L * MS);
+        }
+        ledger.acknowledged(51, 0, 1_100 * MS);
+        ledger.noteSilenceUntil(1_300 * MS);
+        ledger.acknowledged(52, 0, 1_400 * MS);
+
+        assertThat(ledger.roundGaps(80 * MS))
+                .containsExactly(new Gap(1_100 * MS, 1_400 * MS), new Gap(1_000 * MS, 1_100 * MS));
+        assertThat(ledger.roundGaps(0)).hasSize(PartitionLedger.MAX_GAPS);
+        assertThat(ledger.roundGaps(Long.MAX_VALUE)).hasSize(1);
     }
 }

@@ -27,13 +27,15 @@ public final class ClusterJson implements AutoCloseable {
     private final BrokerInsight broker;
     private final ClusterHistory history;
     private final Terms terms;
-    private final LatestReassignments reassignments;
+    private final Latest<List<Reassignment>> reassignments;
+    private final TransactionsJson transactions;
 
     public ClusterJson(BrokerInsight broker) {
         this.broker = broker;
         this.history = new ClusterHistory(broker.metadata().current(), System::currentTimeMillis);
         this.terms = new Terms(broker.brokerId(), broker.controller());
-        this.reassignments = new LatestReassignments(broker.reassignments(), System::currentTimeMillis);
+        this.transactions = new TransactionsJson(broker.transactions(), System::currentTimeMillis);
+        this.reassignments = new Latest<>(List.of(), broker.reassignments(), System::currentTimeMillis);
         broker.metadata().addListener(history);
         broker.metadata().addListener((now, deleted) -> terms.look());
         history.start();
@@ -68,6 +70,7 @@ public final class ClusterJson implements AutoCloseable {
             json.writeEndArray();
             json.writeEndObject();
             reassignments(json);
+            transactions.write(json);
             terms(json);
             changes(json, history.changes(SHOWN_CHANGES));
             timeline(json);

@@ -42,12 +42,12 @@ record Cut(boolean fromZooKeeperOnly) implements Fault {
 
     @Override
     public void strike(Scene scene) {
-        scene.mark(Stage.FAULT, scene.cluster().nodes().cutOff(scene.victim(), fromZooKeeperOnly));
+        scene.mark(Stage.FAULT, scene.victim(), scene.cluster().nodes().cutOff(scene.victim(), fromZooKeeperOnly));
     }
 
     @Override
     public boolean undo(Scene scene) {
-        scene.mark(Stage.UNDONE, scene.cluster().nodes().reconnect(scene.victim()));
+        scene.mark(Stage.UNDONE, scene.victim(), scene.cluster().nodes().reconnect(scene.victim()));
         return scene.awaitInSync(scene.victim());
     }
 }

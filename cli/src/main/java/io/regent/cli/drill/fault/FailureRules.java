@@ -47,7 +47,7 @@ public record FailureRules(Map<String, String> config, int brokers) {
         return !config.isEmpty();
     }
 
-    private boolean isRegent() {
+    public boolean isRegent() {
         return config.containsKey(DETECTION);
     }
 

@@ -34,7 +34,7 @@ record FullDisk() implements Fault {
 
     @Override
     public void strike(Scene scene) {
-        scene.mark(Stage.FAULT, scene.cluster().nodes().fillDisk(scene.victim()));
+        scene.mark(Stage.FAULT, scene.victim(), scene.cluster().nodes().fillDisk(scene.victim()));
     }
 
     @Override
@@ -44,7 +44,7 @@ record FullDisk() implements Fault {
 
     @Override
     public boolean undo(Scene scene) {
-        scene.mark(Stage.STOPPED, scene.cluster().nodes().stop(scene.victim()));
+        scene.mark(Stage.STOPPED, scene.victim(), scene.cluster().nodes().stop(scene.victim()));
         return scene.startAgain(scene.victim());
     }
 }

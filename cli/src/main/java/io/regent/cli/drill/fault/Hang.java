@@ -33,12 +33,12 @@ record Hang() implements Fault {
 
     @Override
     public void strike(Scene scene) {
-        scene.mark(Stage.FAULT, scene.cluster().nodes().pause(scene.victim()));
+        scene.mark(Stage.FAULT, scene.victim(), scene.cluster().nodes().pause(scene.victim()));
     }
 
     @Override
     public boolean undo(Scene scene) {
-        scene.mark(Stage.UNDONE, scene.cluster().nodes().resume(scene.victim()));
+        scene.mark(Stage.UNDONE, scene.victim(), scene.cluster().nodes().resume(scene.victim()));
         return scene.awaitInSync(scene.victim());
     }
 }

@@ -33,7 +33,7 @@ record Kill() implements Fault {
 
     @Override
     public void strike(Scene scene) {
-        scene.mark(Stage.KILLED, scene.cluster().kill(scene.victim()));
+        scene.mark(Stage.KILLED, scene.victim(), scene.cluster().kill(scene.victim()));
     }
 
     @Override

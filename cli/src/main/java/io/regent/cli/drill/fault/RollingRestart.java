@@ -41,7 +41,7 @@ record RollingRestart() implements Fault {
         order.remove(scene.victim());
         order.add(scene.victim());
         for (BrokerAddress broker : order) {
-            scene.mark(Stage.STOPPED, scene.cluster().nodes().stop(broker));
+            scene.mark(Stage.STOPPED, broker, scene.cluster().nodes().stop(broker));
             if (!scene.startAgain(broker)) {
                 return;
             }

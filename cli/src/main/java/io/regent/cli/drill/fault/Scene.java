@@ -35,6 +35,9 @@ public interface Scene {
     /** Adds an event to the timeline. The first one is the fault itself. */
     void mark(Stage stage, String text);
 
+    /** The same, for an event by which a broker fails or returns. */
+    void mark(Stage stage, BrokerAddress broker, String text);
+
     /** Waits until a condition holds; false when it does not in time. */
     boolean await(BooleanSupplier condition);
 
@@ -46,7 +49,7 @@ public interface Scene {
         if (!cluster().canRestart()) {
             return true;
         }
-        mark(Stage.RESTARTED, cluster().restart(broker));
+        mark(Stage.RESTARTED, broker, cluster().restart(broker));
         return awaitInSync(broker);
     }
 }

@@ -34,7 +34,7 @@ record Stop() implements Fault {
 
     @Override
     public void strike(Scene scene) {
-        scene.mark(Stage.FAULT, scene.cluster().nodes().stop(scene.victim()));
+        scene.mark(Stage.FAULT, scene.victim(), scene.cluster().nodes().stop(scene.victim()));
     }
 
     @Override

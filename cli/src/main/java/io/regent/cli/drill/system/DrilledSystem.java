@@ -26,7 +26,7 @@ public sealed interface DrilledSystem {
      * @param progress receives lines for the user
      * @throws CommandFailure when it does not start; nothing is left behind
      */
-    ClusterUnderTest start(ClusterShape shape, Consumer<String> progress);
+    OwnCluster start(ClusterShape shape, Consumer<String> progress);
 
     static DrilledSystem regent() {
         return new OnZooKeeper("Regent", new RegentLauncher());
@@ -56,7 +56,7 @@ public sealed interface DrilledSystem {
     /** Brokers with a ZooKeeper. */
     record OnZooKeeper(String name, NodeLauncher launcher) implements DrilledSystem {
         @Override
-        public ClusterUnderTest start(ClusterShape shape, Consumer<String> progress) {
+        public OwnCluster start(ClusterShape shape, Consumer<String> progress) {
             ClassArchive.prepare(progress);
             progress.accept("Starting " + (shape.zooKeepers() == 1 ? "a ZooKeeper" : shape.zooKeepers() + " ZooKeepers")
                     + " and " + shape.brokers() + " brokers of " + launcher.name());
@@ -67,7 +67,7 @@ public sealed interface DrilledSystem {
     /** Nodes in KRaft mode, each broker and controller. */
     record Quorum(String name, KRaftLauncher launcher) implements DrilledSystem {
         @Override
-        public ClusterUnderTest start(ClusterShape shape, Consumer<String> progress) {
+        public OwnCluster start(ClusterShape shape, Consumer<String> progress) {
             if (shape.logDirs() > 1) {
                 throw new CommandFailure("in KRaft mode each broker of a drill has one log directory");
             }

@@ -5,21 +5,23 @@ import io.regent.cli.cluster.ClusterState;
 import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.cluster.Readiness;
+import io.regent.cli.common.BoundProcess;
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.TemporaryDirectory;
 import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.KRaftLauncher;
 import io.regent.cli.node.NodeLauncher;
+import io.regent.cli.node.ProcessMemory;
 import io.regent.cli.node.Signal;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
@@ -34,15 +36,23 @@ public final class OwnCluster implements ClusterUnderTest {
 
     private final LocalCluster cluster;
     private final String description;
+    private final TemporaryDirectory directory;
     private final boolean keep;
     private final CleanUp cleanUp;
     private final Optional<Network> network;
     private final LocalNodes nodes;
     private final FailedDisks failedDisks = new FailedDisks();
+    private long startMs;
 
-    private OwnCluster(LocalCluster cluster, String description, boolean keep, Optional<Network> network) {
+    private OwnCluster(
+            LocalCluster cluster,
+            String description,
+            TemporaryDirectory directory,
+            boolean keep,
+            Optional<Network> network) {
         this.cluster = cluster;
         this.description = description;
+        this.directory = directory;
         this.keep = keep;
         this.network = network;
         this.cleanUp = new CleanUp("drill-cleanup", this::clear);
@@ -97,12 +107,17 @@ public final class OwnCluster implements ClusterUnderTest {
             SortedMap<Integer, Integer> controllerPorts) {
         Optional<Network> network =
                 shape.divisible() ? Optional.of(new Network(state, controllerPorts)) : Optional.empty();
-        NodeLauncher bound = BoundLauncher.of(launcher);
+        NodeLauncher bound = new BoundLauncher(launcher);
         NodeLauncher used = shape.smallDisk() ? small(bound) : bound;
-        ClusterFiles files = new ClusterFiles(temporaryDirectory());
+        TemporaryDirectory directory = new TemporaryDirectory("regent-drill-");
+        if (shape.keep()) {
+            directory.keep();
+        }
+        ClusterFiles files = new ClusterFiles(directory.path());
         return new OwnCluster(
                 new LocalCluster(files, used, state),
                 state.brokerPorts().size() + " brokers of " + launcher.name() + " in " + files.directory(),
+                directory,
                 shape.keep(),
                 network);
     }
@@ -116,20 +131,14 @@ public final class OwnCluster implements ClusterUnderTest {
     private OwnCluster started(Consumer<OwnCluster> beforeItsBrokers) {
         try {
             beforeItsBrokers.accept(this);
+            long startedNanos = System.nanoTime();
             cluster.brokers().forEach(this::startNode);
             new Readiness(cluster, START_TIMEOUT_MS).awaitBrokers(cluster.brokers());
+            startMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
             return this;
         } catch (RuntimeException e) {
             close();
             throw e;
-        }
-    }
-
-    private static Path temporaryDirectory() {
-        try {
-            return Files.createTempDirectory("regent-drill-");
-        } catch (IOException e) {
-            throw new CommandFailure("cannot make a temporary directory: " + e.getMessage(), e);
         }
     }
 
@@ -145,6 +154,28 @@ public final class OwnCluster implements ClusterUnderTest {
         SortedMap<Integer, Integer> byId = new TreeMap<>();
         ports.forEach(port -> byId.put(byId.size() + 1, port));
         return byId;
+    }
+
+    /** From the start of the brokers' processes until all served. ZooKeeper ran by then, or KRaft's directories were formatted. */
+    public long startMs() {
+        return startMs;
+    }
+
+    /** The resident memory of all brokers together, in units of 1024 bytes. */
+    public long brokersResidentKb() {
+        return residentKb(cluster.brokers());
+    }
+
+    /** The same of all ZooKeeper servers. */
+    public long zooKeeperResidentKb() {
+        return residentKb(cluster.state().zooKeepers());
+    }
+
+    private long residentKb(List<NodeName> running) {
+        return running.stream()
+                .mapToLong(cluster::pidOf)
+                .map(ProcessMemory::residentKb)
+                .sum();
     }
 
     @Override
@@ -214,14 +245,14 @@ public final class OwnCluster implements ClusterUnderTest {
     }
 
     private void prepareNode(NodeName node, List<String> command) {
-        cleanUp.before(() -> cluster.prepare(node, command));
+        cleanUp.before(() -> cluster.prepare(node, BoundProcess.command(command)));
     }
 
     private void clear() {
         cluster.kill();
         network.ifPresent(Network::close);
         if (!keep) {
-            cluster.purge();
+            directory.close();
         }
     }
 }

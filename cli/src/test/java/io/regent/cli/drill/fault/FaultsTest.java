@@ -66,6 +66,11 @@ class FaultsTest {
         }
 
         @Override
+        public void mark(Stage stage, BrokerAddress broker, String text) {
+            mark(stage, text);
+        }
+
+        @Override
         public void mark(Stage stage, String text) {
             events.add(text);
         }

@@ -4,17 +4,17 @@
   <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. No test needs this
        one, so it is no module of the build either: the comparison fetches it. -->
   <groupId>io.regent.peers</groupId>
-  <artifactId>kafka-4.3</artifactId>
+  <artifactId>kafka-4</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Regent :: peers :: kafka-4.3</name>
-  <description>Apache Kafka 4.3: its broker and controller, fetched when they are compared with</description>
+  <name>Regent :: peers :: kafka-4</name>
+  <description>The newest Apache Kafka 4: its broker and controller, fetched when they are compared with</description>
 
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>4.3.1</version>
+      <version>4.4.0</version>
     </dependency>
     <!-- What Kafka 4 logs with, which its distribution brings along and its artifacts on Maven Central do not. -->
     <dependency>

@@ -1,16 +1,12 @@
-package io.regent.view;
+package io.regent.testing;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.logging.Level;
-import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -20,8 +16,23 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LoggingPreferences;
 
 /** The Chromium of this machine, without a window. One thread. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     private static final String REQUEST = "\"method\":\"Network.requestWillBeSent\"";
+
+    private static final String LAYOUT_FAULTS = """
+            const page = document.documentElement, faults = [];
+            const shown = selector => [...document.querySelectorAll(selector)].filter(each => each.checkVisibility());
+            if (page.scrollWidth > page.clientWidth) faults.push('the page scrolls sideways');
+            for (const each of shown('main *:not(svg *)')) {
+              if (each.getBoundingClientRect().right > page.clientWidth + 1 || each.scrollWidth > each.clientWidth + 1 && each.matches('span, td, th'))
+                faults.push('too wide: ' + each.outerHTML.slice(0, 200));
+            }
+            const blocks = shown('main > *, .card, tr, .lane, .lane text').map(each => [each, each.getBoundingClientRect()]);
+            for (const [one, a] of blocks) for (const [other, b] of blocks) {
+              if (a.top < b.bottom - 1 && b.top < a.bottom - 1 && a.left < b.right - 1 && b.left < a.right - 1 && !one.contains(other) && !other.contains(one))
+                faults.push('overlap: ' + one.outerHTML.slice(0, 100));
+            }
+            return faults;""";
 
     private final ChromeDriver driver;
 
@@ -30,14 +41,9 @@ final class Browser implements AutoCloseable {
     }
 
     /** Skips the test where there is no Chromium. */
-    static Browser start() {
-        Optional<File> chromium = onPath("chromium");
-        Optional<File> chromedriver = onPath("chromedriver");
-        Assumptions.assumeTrue(
-                chromium.isPresent() && chromedriver.isPresent(),
-                "no chromium and chromedriver on the PATH: the pages are not tested");
+    public static Browser start() {
         ChromeOptions options = new ChromeOptions();
-        options.setBinary(chromium.get());
+        options.setBinary(Programs.find("chromium"));
         options.addArguments(
                 "--headless=new",
                 "--disable-gpu",
@@ -58,25 +64,18 @@ final class Browser implements AutoCloseable {
         logs.enable("browser", Level.ALL);
         options.setCapability("goog:loggingPrefs", logs);
         ChromeDriverService service = new ChromeDriverService.Builder()
-                .usingDriverExecutable(chromedriver.get())
+                .usingDriverExecutable(Programs.find("chromedriver"))
                 .usingAnyFreePort()
                 .build();
         return new Browser(new ChromeDriver(service, options));
     }
 
-    private static Optional<File> onPath(String program) {
-        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .map(directory -> new File(directory, program))
-                .filter(File::canExecute)
-                .findFirst();
-    }
-
-    ChromeDriver driver() {
+    public ChromeDriver driver() {
         return driver;
     }
 
     /** Opens a page in a window of this size, in pixels. */
-    void open(String url, int width, int height) {
+    public void open(String url, int width, int height) {
         driver.manage().window().setSize(new Dimension(width, height));
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
@@ -85,19 +84,24 @@ final class Browser implements AutoCloseable {
     }
 
     /** Has pages believe that the system is set to {@code light} or {@code dark}. */
-    void prefer(String colours) {
+    public void prefer(String colours) {
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", colours))));
     }
 
     /** The visible text of the first element that matches. */
-    String text(String selector) {
+    public String text(String selector) {
         return String.valueOf(driver.executeScript("return document.querySelector(arguments[0]).innerText", selector));
     }
 
+    /** What is wider than its own box, reaches out of the page, or lies on something else. */
+    public List<?> layoutFaults() {
+        return (List<?>) driver.executeScript(LAYOUT_FAULTS);
+    }
+
     /** The addresses that pages have requested since the last call. */
-    List<String> requests() {
+    public List<String> requests() {
         return driver.manage().logs().get("performance").getAll().stream()
                 .map(LogEntry::getMessage)
                 .filter(message -> message.contains(REQUEST))
@@ -106,14 +110,14 @@ final class Browser implements AutoCloseable {
     }
 
     /** What pages have complained about since the last call. */
-    List<String> complaints() {
+    public List<String> complaints() {
         return driver.manage().logs().get("browser").getAll().stream()
                 .map(LogEntry::getMessage)
                 .toList();
     }
 
     /** Stores what the window shows. */
-    void screenshot(Path file) {
+    public void screenshot(Path file) {
         try {
             Files.createDirectories(file.getParent());
             Files.write(file, driver.getScreenshotAs(OutputType.BYTES));

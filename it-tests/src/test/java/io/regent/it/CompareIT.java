@@ -1,0 +1,86 @@
+package io.regent.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.cli.node.RegentJvm;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The compare command without a subcommand. */
+@Timeout(ItCluster.TEST_LIMIT_S)
+@Tag("long")
+class CompareIT {
+    @TempDir
+    private Path directory;
+
+    private JsonNode compare(String... options) throws Exception {
+        Path json = directory.resolve("figures.json");
+        Path html = directory.resolve("report.html");
+        Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        String[] arguments = Stream.concat(
+                        Stream.of("compare", "--drills=controller-killed", "--json=" + json, "--html=" + html),
+                        Stream.of(options))
+                .toArray(String[]::new);
+        NodeArguments.use();
+
+        String output = PeerProcess.run(
+                        RegentJvm.command(
+                                List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary),
+                                arguments),
+                        "")
+                .succeeded();
+
+        assertThat(output)
+                .containsPattern("1 of \\d+ +about \\d+ \\w+ left")
+                .contains("Nothing acknowledged was lost.");
+        assertThat(html).content().contains("What would KRaft change?");
+        assertThat(temporary).isEmptyDirectory();
+        return new ObjectMapper().readTree(json.toFile()).get("systems");
+    }
+
+    private static void wentThroughAFailover(JsonNode system) {
+        for (String figure : List.of("/startMs", "/brokersResidentMb", "/drills/controller-killed/electedMs")) {
+            assertThat(system.at(figure).asLong()).as(figure).isPositive();
+        }
+        assertThat(system.at("/metadata/1/epoch").asInt())
+                .isGreaterThan(system.at("/metadata/0/epoch").asInt());
+        assertThat(system.at("/metadata/1/leaderEpochs")).hasSize(12).anyMatch(epoch -> epoch.asInt() > 0);
+    }
+
+    @Test
+    void regentIsMeasuredAndTheUsersClusterIsOnlyRead() throws Exception {
+        try (ItCluster own = ItCluster.start(1, Map.of())) {
+            JsonNode systems = compare(
+                    "--only=regent",
+                    "--against=" + own.bootstrap(),
+                    "--zookeeper=" + own.local().zooKeeperConnect());
+
+            wentThroughAFailover(systems.get(0));
+            assertThat(systems.at("/1/election/kind").asText()).isEqualTo("regent");
+            assertThat(systems.at("/1/metadata/0/epoch").asInt())
+                    .isEqualTo(own.controller().epoch());
+            assertThat(systems.at("/1/drills")).isEmpty();
+            assertThat(own.admin().listTopics().names().get()).isEmpty();
+        }
+    }
+
+    @Test
+    void bothModesOfKafkaShowWhereTheyWriteTheirEpochs() throws Exception {
+        Path kafka = PeerProcess.libraries("kafka-3.9");
+
+        JsonNode systems = compare("--only=zookeeper,kraft", "--kafka-home=" + kafka, "--kraft-home=" + kafka);
+
+        assertThat(systems).hasSize(2).allSatisfy(CompareIT::wentThroughAFailover);
+        assertThat(systems.at("/0/metadata/1/store").asText()).isEqualTo("ZooKeeper");
+        assertThat(systems.at("/1/metadata/1/voters").findValuesAsText("id")).containsExactly("1", "2", "3");
+    }
+}

@@ -1,0 +1,43 @@
+package io.regent.view.cluster;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * An answer that costs the broker some work, as of a moment ago. It is requested only while somebody looks, at most every two seconds. Any
+ * thread.
+ */
+final class Latest<T> {
+    static final long INTERVAL_MS = 2_000;
+
+    /** Enough for a broker that is well, so that a single look gets the present answer. The page looks every 250 ms. */
+    private static final long WAIT_MS = 100;
+
+    private final Supplier<CompletableFuture<T>> source;
+    private final LongSupplier clockMs;
+    private final AtomicLong requestedMs = new AtomicLong();
+    private volatile T latest;
+
+    Latest(T initial, Supplier<CompletableFuture<T>> source, LongSupplier clockMs) {
+        this.latest = initial;
+        this.source = source;
+        this.clockMs = clockMs;
+    }
+
+    T get() {
+        long before = requestedMs.get();
+        long nowMs = clockMs.getAsLong();
+        if (nowMs - before >= INTERVAL_MS && requestedMs.compareAndSet(before, nowMs)) {
+            // Without an answer, as when there is no controller, the last one stays.
+            source.get()
+                    .thenAccept(found -> latest = found)
+                    .exceptionally(error -> null)
+                    .completeOnTimeout(null, WAIT_MS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return latest;
+    }
+}

@@ -1,0 +1,77 @@
+package io.regent.view.cluster;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.yammer.metrics.core.Gauge;
+import com.yammer.metrics.core.MetricName;
+import io.regent.broker.txn.OpenTransaction;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+
+/** Writes the open and the late transactions of this broker. Any thread. */
+final class TransactionsJson {
+    /** The oldest ones are those that hold consumers back. */
+    private static final int SHOWN = 20;
+
+    private static final MetricName LATE_PARTITIONS = new KafkaMetricsGroup("kafka.server", "ReplicaManager")
+            .metricName("PartitionsWithLateTransactionsCount", Map.of());
+
+    /** Ages are those at the time of the answer: by now the transactions may have ended. */
+    private record Answer(long atMs, List<OpenTransaction> open, int latePartitions) {}
+
+    private final Latest<Answer> latest;
+
+    TransactionsJson(Supplier<CompletableFuture<List<OpenTransaction>>> source, LongSupplier clockMs) {
+        latest = new Latest<>(
+                new Answer(0, List.of(), 0),
+                () -> {
+                    // Counted here, and not on the coordinator's thread.
+                    int latePartitions = latePartitions();
+                    return source.get().thenApply(open -> new Answer(clockMs.getAsLong(), open, latePartitions));
+                },
+                clockMs);
+    }
+
+    private static int latePartitions() {
+        return KafkaYammerMetrics.defaultRegistry().allMetrics().get(LATE_PARTITIONS) instanceof Gauge<?> gauge
+                ? ((Number) gauge.value()).intValue()
+                : 0;
+    }
+
+    void write(JsonGenerator json) throws IOException {
+        Answer answer = latest.get();
+        List<OpenTransaction> shown = answer.open().stream()
+                .sorted(Comparator.comparing((OpenTransaction each) -> !each.isLate(answer.atMs()))
+                        .thenComparingLong(OpenTransaction::startedMs))
+                .limit(SHOWN)
+                .toList();
+        json.writeObjectFieldStart("transactions");
+        json.writeNumberField("at", answer.atMs());
+        json.writeNumberField("open", answer.open().size());
+        json.writeNumberField(
+                "late",
+                answer.open().stream()
+                        .filter(each -> each.isLate(answer.atMs()))
+                        .count());
+        json.writeNumberField("latePartitions", answer.latePartitions());
+        json.writeArrayFieldStart("rows");
+        for (OpenTransaction each : shown) {
+            json.writeStartObject();
+            json.writeStringField("id", each.id());
+            json.writeStringField("state", each.state());
+            json.writeNumberField("since", each.startedMs());
+            json.writeNumberField("timeoutMs", each.timeoutMs());
+            json.writeNumberField("partitions", each.partitions());
+            json.writeBooleanField("late", each.isLate(answer.atMs()));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+}

@@ -35,7 +35,8 @@ class ContainerStartTest {
 
     @Test
     void optionsOfTheJvmAndOfLog4jAreNoKeys() throws Exception {
-        assertThat(overrides(Map.of("KAFKA_HEAP_OPTS", "-Xmx1g", "KAFKA_LOG4J_LOGGERS", "kafka=INFO")))
+        assertThat(overrides(Map.of(
+                        "KAFKA_HEAP_OPTS", "-Xmx1g", "KAFKA_JMX_PORT", "9999", "KAFKA_LOG4J_LOGGERS", "kafka=INFO")))
                 .isEmpty();
     }
 

@@ -90,6 +90,42 @@ class LauncherScriptTest {
                 .doesNotContain("-XX:+IgnoreUnrecognizedVMOptions");
     }
 
+    @ParameterizedTest
+    @CsvSource({"broker", "zookeeper"})
+    void aServerTakesTheVariablesOfKafkasScripts(String server) throws Exception {
+        Path java = java("25", release("25", "Any"));
+        String jmx = "-Dcom.sun.management.jmxremote.";
+        assertThat(run(
+                        java,
+                        Map.of(
+                                "JMX_PORT",
+                                "9999",
+                                "KAFKA_OPTS",
+                                "-Da=* -Db=1",
+                                "REGENT_JVM_OPTS",
+                                "-Db=2",
+                                "CLASSPATH",
+                                "/my plugins/*"),
+                        server))
+                .contains(
+                        home + "/lib/cli-1.0.jar:/my plugins/*",
+                        jmx + "port=9999",
+                        jmx + "rmi.port=9999",
+                        jmx + "authenticate=false")
+                .containsSubsequence("-Da=*", "-Db=1", "-Db=2");
+        assertThat(run(java, Map.of("JMX_PORT", "9999", "KAFKA_JMX_OPTS", jmx + "rmi.port=1"), server))
+                .containsSubsequence(jmx + "rmi.port=9999", jmx + "rmi.port=1")
+                .doesNotContain(jmx + "authenticate=false");
+        assertThat(run(java, server)).noneMatch(argument -> argument.startsWith(jmx));
+    }
+
+    @Test
+    void aClusterSaysThatItsNodesCannotShareAJmxPort() throws Exception {
+        assertThat(run(java("25", release("25", "Any")), Map.of("JMX_PORT", "9999"), "cluster", "up"))
+                .anyMatch(line -> line.contains("JMX_PORT"))
+                .noneMatch(line -> line.contains("9999"));
+    }
+
     @Test
     void anArchiveBelongsToOneBuildAndOneJava() throws Exception {
         String first = archive(run(java("21.0.5", release("21.0.5", "One")), "broker"));

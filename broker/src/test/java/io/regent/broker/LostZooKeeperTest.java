@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -49,11 +50,12 @@ class LostZooKeeperTest {
     @TempDir
     private Path dir;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(ClusterSession.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.regent.controller.zk");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
     void listen() {
+        log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger.addAppender(log);
     }
@@ -71,10 +73,16 @@ class LostZooKeeperTest {
         BrokerServer broker = cluster.start(
                 1,
                 Map.of(
-                        "zookeeper.connect", first.getConnectString(),
-                        "log.retention.ms", "1000",
-                        "log.retention.check.interval.ms", "200",
-                        "log.initial.task.delay.ms", "0"));
+                        "zookeeper.connect",
+                        first.getConnectString(),
+                        "zookeeper.session.timeout.ms",
+                        "3000",
+                        "log.retention.ms",
+                        "1000",
+                        "log.retention.check.interval.ms",
+                        "200",
+                        "log.initial.task.delay.ms",
+                        "0"));
         try (Admin admin = TestCluster.admin(broker);
                 KafkaProducer<String, String> producer =
                         new KafkaProducer<>(client(broker), new StringSerializer(), new StringSerializer())) {
@@ -87,8 +95,9 @@ class LostZooKeeperTest {
 
             first.stop();
             try (TestingServer second = zooKeeper("second", port)) {
-                fill(second);
                 await().atMost(PATIENCE).until(() -> errors() == 1);
+                assertThat(log.list)
+                        .anyMatch(event -> event.getFormattedMessage().contains("seen newer data"));
                 // Each is deleted by a check that came after it.
                 for (int i = 1; i <= 3; i++) {
                     producer.send(new ProducerRecord<>(FLEETING, "key", "value"))
@@ -102,7 +111,6 @@ class LostZooKeeperTest {
 
             // Only a ZooKeeper that has as much as the broker has seen lets its client in.
             TestingServer elsewhere = zooKeeper("first", TestPorts.next());
-            fill(elsewhere);
             fill(elsewhere);
             elsewhere.stop();
             first.restart();
@@ -129,7 +137,8 @@ class LostZooKeeperTest {
 
     private long errors() {
         return log.list.stream()
-                .filter(event -> event.getLevel() == Level.ERROR)
+                .filter(event ->
+                        event.getLevel() == Level.ERROR && event.getLoggerName().equals(ClusterSession.class.getName()))
                 .count();
     }
 

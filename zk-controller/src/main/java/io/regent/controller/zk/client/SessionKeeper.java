@@ -169,6 +169,10 @@ final class SessionKeeper {
             open(SessionClient.NEW_SESSION, SessionClient.NO_PASSWORD);
             return;
         }
+        LOG.warn(
+                "No server of {} has accepted this node; a new client tries. If ZooKeeper runs, see its log: it refuses clients"
+                        + " that have seen newer data than it has, as after a start with an empty or old dataDir",
+                settings.servers());
         SessionClient before = client.zooKeeper;
         Thread.ofPlatform().daemon().name("zookeeper-abandon").start(before::abandonSession);
         open(before.getSessionId(), before.getSessionPasswd());

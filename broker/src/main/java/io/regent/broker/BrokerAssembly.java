@@ -15,6 +15,10 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.NetworkSettings;
 import io.regent.broker.network.RequestServer;
+import io.regent.broker.plugin.MetricReporters;
+import io.regent.broker.plugin.Policies;
+import io.regent.broker.plugin.SecurityProviders;
+import io.regent.broker.plugin.YammerReporters;
 import io.regent.broker.quota.CallbackMetadata;
 import io.regent.broker.quota.ClientQuotas;
 import io.regent.broker.replica.ReplicaSettings;
@@ -44,12 +48,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.metrics.JmxReporter;
-import org.apache.kafka.common.metrics.KafkaMetricsContext;
-import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerState;
@@ -57,7 +58,6 @@ import org.apache.kafka.server.config.QuotaConfigs;
 import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
-import org.apache.kafka.server.metrics.MetricConfigs;
 import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.util.KafkaScheduler;
 
@@ -84,6 +84,7 @@ final class BrokerAssembly {
     /** Shared by all parts, since each instance registers a bean with the same name. */
     private Metrics sensors;
 
+    private Policies policies;
     private ClusterAccess cluster;
     private int brokerId;
     private BrokerRegistration registration;
@@ -102,7 +103,7 @@ final class BrokerAssembly {
 
     /** @param end is called with the reason when the broker cannot continue, by any thread */
     BrokerAssembly(BrokerConfig config, ShutdownStack parts, Consumer<String> end) {
-        this.config = config;
+        this.config = config.withBothIds();
         this.parts = parts;
         this.end = end;
         this.metadata = config.hasBrokerRole() ? new MetadataCache() : MetadataCache.ofControllerOnlyNode();
@@ -111,6 +112,7 @@ final class BrokerAssembly {
     /** Starts everything. Returns when the broker is registered and handles requests. */
     void start() {
         CompletableFuture<ClusterAccess> access = reachCluster();
+        loadPlugins();
         bindListeners();
         lockLogDirs();
         cluster = ClusterAccess.wait(access);
@@ -125,6 +127,19 @@ final class BrokerAssembly {
         startGroupCoordinator();
         startTransactionCoordinator();
         registerAndServe();
+        startReporters();
+    }
+
+    private void loadPlugins() {
+        SecurityProviders.install(config);
+        policies = new Policies(config);
+        parts.push("policies", policies);
+    }
+
+    /** Last, since some reporters are clients of their own broker. */
+    private void startReporters() {
+        MetricReporters.start(dynamicConfig, sensors, brokerId, cluster.clusterId());
+        parts.push("reporters", new YammerReporters(config, cluster.clusterId()));
     }
 
     private CompletableFuture<ClusterAccess> reachCluster() {
@@ -184,15 +199,8 @@ final class BrokerAssembly {
                 settings.cleaner());
     }
 
-    /** Unused sensors may expire. The names of their beans start with kafka.server. */
     private void openSensors() {
-        List<MetricsReporter> reporters =
-                PluginClasses.all(config, MetricConfigs.METRIC_REPORTER_CLASSES_CONFIG, MetricsReporter.class);
-        if (reporters.stream().noneMatch(JmxReporter.class::isInstance)) {
-            reporters.add(new JmxReporter());
-        }
-        sensors =
-                new Metrics(new MetricConfig(), reporters, Time.SYSTEM, true, new KafkaMetricsContext("kafka.server"));
+        sensors = MetricReporters.newSensors(config);
         parts.push("sensors", sensors);
         server.measureIn(sensors);
     }
@@ -223,9 +231,14 @@ final class BrokerAssembly {
 
     private void followQuotas() {
         Optional<ClientQuotaCallback> callback =
-                PluginClasses.one(config, QuotaConfigs.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG, ClientQuotaCallback.class);
+                PluginClasses.all(config, QuotaConfigs.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG, ClientQuotaCallback.class)
+                        .stream()
+                        .findFirst();
         callback.ifPresent(plugin -> {
             parts.push("quota callback", plugin::close);
+            if (plugin instanceof Reconfigurable follower) {
+                dynamicConfig.addPlugin(follower);
+            }
             metadata.addListener(new CallbackMetadata(plugin, cluster.clusterId(), config.interBrokerListenerName()));
         });
         ClientQuotas quotas = new ClientQuotas(sensors, clock, config, callback);
@@ -393,7 +406,8 @@ final class BrokerAssembly {
                         new UnannouncedTopics(metadata, cluster.topics())),
                 controller,
                 remote,
-                new LogbackLoggers());
+                new LogbackLoggers(),
+                policies);
         parts.push("fetch sessions", apis);
         // On shutdown, the controller resigns first, so that another node takes over at once. Then requests end, before
         // the

@@ -1,5 +1,7 @@
 package io.regent.broker;
 
+import io.regent.broker.config.DynamicKeys;
+import io.regent.broker.config.ListenerKey;
 import io.regent.broker.config.LogDirList;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -42,8 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class BrokerConfig extends AbstractConfig {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConfig.class);
     private static final ConfigDef DEFINITION = RegentConfigs.define(new ConfigDef(AbstractKafkaConfig.CONFIG_DEF));
-    /** Keys with this prefix contain the name of a listener, so they have no fixed definition. */
-    private static final String LISTENER_PREFIX = "listener.name.";
 
     private final ListenerConfig listeners;
 
@@ -79,25 +80,53 @@ public final class BrokerConfig extends AbstractConfig {
         Map<String, String> merged = new HashMap<>();
         properties.stringPropertyNames().forEach(key -> merged.put(key, properties.getProperty(key)));
         merged.putAll(overrides);
-        return fromMap(merged);
+        try {
+            return fromMap(merged);
+        } catch (ConfigException invalid) {
+            throw withEncoding(invalid, merged.keySet(), file);
+        }
+    }
+
+    /** A file in another encoding looks right in an editor, so the message has to say why its keys were not found. */
+    private static ConfigException withEncoding(ConfigException invalid, Set<String> keys, Path file) {
+        if (keys.stream().noneMatch(key -> key.contains("\0") || key.startsWith(ConfigWarnings.BYTE_ORDER_MARK))) {
+            return invalid;
+        }
+        return new ConfigException(invalid.getMessage() + " (" + file
+                + " is in UTF-16 or has a byte order mark; save it as ASCII or ISO 8859-1)");
     }
 
     /** As {@link #load}, from values in memory. */
     public static BrokerConfig fromMap(Map<String, String> properties) {
-        BrokerConfig config = parse(resolved(properties));
-        properties.keySet().stream()
-                .filter(key -> !DEFINITION.configKeys().containsKey(key)
-                        && !key.startsWith(LISTENER_PREFIX)
-                        && !key.startsWith(CONFIG_PROVIDERS_CONFIG))
-                .sorted()
-                .forEach(key -> LOG.warn("Unknown configuration key {} has no effect", key));
-        ConfigChecks.doubts(config).forEach(LOG::warn);
+        BrokerConfig config = parse(withoutInvalidListenerValues(resolved(properties)));
+        ConfigWarnings.of(config).forEach(LOG::warn);
         return config;
+    }
+
+    /** Kafka refuses them. Here they are left out with a warning, since a file that has worked once goes on working. */
+    private static Map<String, String> withoutInvalidListenerValues(Map<String, String> properties) {
+        Map<String, String> valid = new HashMap<>(properties);
+        properties.forEach((key, value) -> {
+            try {
+                ListenerKey.parse(key)
+                        .map(own -> definitions().get(own.base()))
+                        .ifPresent(known -> DynamicKeys.checkValue(key, value, known));
+            } catch (ConfigException invalid) {
+                LOG.warn("{}; the key has no effect", invalid.getMessage());
+                valid.remove(key);
+            }
+        });
+        return valid;
     }
 
     /** Replaces the variables of {@code config.providers}. Must come before validation, since a variable may stand for a number. */
     private static Map<String, String> resolved(Map<String, String> properties) {
-        return new AbstractConfig(new ConfigDef(), properties, false).originalsStrings();
+        try {
+            return new AbstractConfig(new ConfigDef(), properties, false).originalsStrings();
+        } catch (RuntimeException e) {
+            throw new ConfigException(
+                    "Invalid configuration: " + CONFIG_PROVIDERS_CONFIG + " failed: " + e.getMessage());
+        }
     }
 
     /**
@@ -109,6 +138,17 @@ public final class BrokerConfig extends AbstractConfig {
         Map<String, String> properties = given();
         properties.putAll(altered);
         return parse(properties);
+    }
+
+    /** With a configured id under both of its keys, as Kafka shows it to clients and plug-ins. */
+    BrokerConfig withBothIds() {
+        if (getInt(ServerConfigs.BROKER_ID_CONFIG).equals(getInt(KRaftConfigs.NODE_ID_CONFIG))) {
+            return this;
+        }
+        String id = Integer.toString(brokerId());
+        Map<String, String> properties = given();
+        properties.putAll(Map.of(ServerConfigs.BROKER_ID_CONFIG, id, KRaftConfigs.NODE_ID_CONFIG, id));
+        return new BrokerConfig(properties);
     }
 
     private static BrokerConfig parse(Map<String, String> properties) {

@@ -1,11 +1,11 @@
 package io.regent.broker;
 
+import com.google.common.primitives.Ints;
+import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PluginClasses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.config.KRaftConfigs;
@@ -29,16 +29,8 @@ final class ConfigChecks {
             KRaftConfigs.MIGRATION_ENABLED_CONFIG, "migration to KRaft is not supported",
             RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP, "tiered storage is not supported");
 
-    private static final List<String> PLUGINS_WITHOUT_EFFECT_HERE = List.of(
-            ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG,
-            ServerLogConfigs.CREATE_TOPIC_POLICY_CLASS_NAME_CONFIG,
-            ServerLogConfigs.ALTER_CONFIG_POLICY_CLASS_NAME_CONFIG,
-            SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG);
-
-    /** Limits and delays that are accepted, since files of Kafka's brokers contain them, but have no effect. */
-    private static final Pattern WITHOUT_EFFECT_HERE =
-            Pattern.compile("(listener\\.name\\..+\\.)?max\\.connection\\.creation\\.rate"
-                    + "|listener\\.name\\..+\\.max\\.connections|group\\.coordinator\\.append\\.linger\\.ms");
+    private static final List<String> PLUGINS_WITHOUT_EFFECT_HERE =
+            List.of(ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG, SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG);
 
     private static final MetadataVersion OLDEST_PEER = MetadataVersion.IBP_3_0_IV0;
     private static final MetadataVersion NEWEST_PEER = MetadataVersion.IBP_3_9_IV0;
@@ -57,30 +49,6 @@ final class ConfigChecks {
         checkConnections(config, problems);
         problems.addAll(PluginClasses.problems(config));
         return problems;
-    }
-
-    /** Warnings about settings that are valid but probably not intended. */
-    static List<String> doubts(BrokerConfig config) {
-        List<String> doubts = new ArrayList<>(PluginClasses.doubts(config));
-        config.given().keySet().stream()
-                .filter(key -> WITHOUT_EFFECT_HERE.matcher(key).matches())
-                .forEach(key -> doubts.add(key + " has no effect on a Regent broker"));
-        require(
-                !config.getList(GroupCoordinatorConfig.GROUP_COORDINATOR_REBALANCE_PROTOCOLS_CONFIG)
-                        .contains("consumer"),
-                doubts,
-                GroupCoordinatorConfig.GROUP_COORDINATOR_REBALANCE_PROTOCOLS_CONFIG,
-                "consumer",
-                "groups have the classic protocol only, as on any cluster with ZooKeeper");
-        String connect = config.zookeeperConnect();
-        int path = connect.indexOf('/');
-        require(
-                path < 0 || connect.indexOf(',', path) < 0,
-                doubts,
-                ZkConfigs.ZK_CONNECT_CONFIG,
-                connect,
-                "the path has a comma: all after the first / is one path, which stands once, after the last server");
-        return doubts;
     }
 
     private static void checkMode(BrokerConfig config, List<String> problems) {
@@ -176,18 +144,14 @@ final class ConfigChecks {
                 "at least one log directory must be named");
         atLeast(config, ServerLogConfigs.LOG_ROLL_TIME_MILLIS_CONFIG, 1, problems);
         atLeast(config, ServerLogConfigs.LOG_ROLL_TIME_JITTER_MILLIS_CONFIG, 0, problems);
-        for (String key : List.of(
-                ServerLogConfigs.LOG_RETENTION_TIME_MILLIS_CONFIG,
-                ServerLogConfigs.LOG_RETENTION_TIME_MINUTES_CONFIG,
-                ServerLogConfigs.LOG_RETENTION_TIME_HOURS_CONFIG)) {
-            Number value = (Number) config.get(key);
-            require(
-                    value == null || value.longValue() < 0 || value.longValue() >= 1,
-                    problems,
-                    key,
-                    value,
-                    "retention must be unlimited (-1) or at least 1");
-        }
+        atLeast(config, inForce(config, ServerLogConfigs.LOG_FLUSH_INTERVAL_MS_CONFIG), 0, problems);
+        String retention = inForce(config, ServerLogConfigs.LOG_RETENTION_TIME_MILLIS_CONFIG);
+        require(
+                ((Number) config.get(retention)).longValue() != 0,
+                problems,
+                retention,
+                0,
+                "retention must be unlimited (-1) or at least 1");
         int threads = config.getInt(CleanerConfig.LOG_CLEANER_THREADS_PROP);
         long buffer = config.getLong(CleanerConfig.LOG_CLEANER_DEDUPE_BUFFER_SIZE_PROP);
         require(
@@ -196,6 +160,14 @@ final class ConfigChecks {
                 CleanerConfig.LOG_CLEANER_DEDUPE_BUFFER_SIZE_PROP,
                 buffer,
                 "it must be more than 1 MB for each of the " + threads + " cleaner threads");
+    }
+
+    /** The first of a key's synonyms that has a value. The others do not count. */
+    private static String inForce(BrokerConfig config, String key) {
+        return DynamicKeys.synonyms(key).stream()
+                .filter(each -> config.get(each) != null)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void checkReplication(BrokerConfig config, List<String> problems) {
@@ -231,7 +203,7 @@ final class ConfigChecks {
                 "it can be 0 only if " + SocketServerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES_CONFIG + " is set");
         for (String entry : overrides.split(",", -1)) {
             require(
-                    entry.isBlank() || entry.trim().matches(".+:\\s*\\d{1,9}"),
+                    entry.isBlank() || isHostAndCount(entry.trim()),
                     problems,
                     SocketServerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES_CONFIG,
                     overrides,
@@ -245,6 +217,12 @@ final class ConfigChecks {
                 SocketServerConfigs.QUEUED_MAX_BYTES_CONFIG,
                 queuedBytes,
                 "it must be -1 or at least " + SocketServerConfigs.SOCKET_REQUEST_MAX_BYTES_CONFIG + "=" + frameBytes);
+    }
+
+    private static boolean isHostAndCount(String entry) {
+        int colon = entry.lastIndexOf(':');
+        Integer count = Ints.tryParse(entry.substring(colon + 1).trim());
+        return colon > 0 && count != null && count >= 0;
     }
 
     private static void atLeast(BrokerConfig config, String key, long least, List<String> problems) {

@@ -41,8 +41,8 @@ public record ListenerConfig(
             String interBrokerListenerName,
             String interBrokerProtocol) {}
 
-    private static final Pattern ENDPOINT = Pattern.compile(
-            "(?<name>[^:/]+)://(?:\\[(?<ipv6>[0-9a-zA-Z:%._\\-]*)]|(?<host>[0-9a-zA-Z\\-._]*)):(?<port>-?[0-9]+)");
+    private static final Pattern ENDPOINT =
+            Pattern.compile("(?<name>[^:/]+)://\\[?(?<host>[0-9a-zA-Z:%._\\-]*)]?:(?<port>-?[0-9]+)");
     private static final int MAX_PORT = 65_535;
 
     public ListenerConfig {
@@ -103,8 +103,8 @@ public record ListenerConfig(
             if (!SecurityProtocol.names().contains(protocol)) {
                 problems.add(key + ": listener " + name.value() + " has the unknown security protocol '" + protocol
                         + "'; known are " + new TreeSet<>(SecurityProtocol.names()));
-            } else if (protocols.put(name, SecurityProtocol.forName(protocol)) != null) {
-                problems.add(key + ": listener " + name.value() + " is mapped twice");
+            } else {
+                protocols.put(name, SecurityProtocol.forName(protocol));
             }
         }
         return protocols;
@@ -133,7 +133,7 @@ public record ListenerConfig(
                 problems.add(key + ": listener " + name.value() + " uses " + protocol
                         + ", which is not supported; only PLAINTEXT is");
             }
-            String host = matcher.group("ipv6") != null ? matcher.group("ipv6") : matcher.group("host");
+            String host = matcher.group("host");
             int port = port(key, entry, matcher.group("port"), problems);
             endpoints.add(new Endpoint(name.value(), protocol, host, port));
         }
@@ -146,6 +146,10 @@ public record ListenerConfig(
     private static int port(String key, String entry, String digits, List<String> problems) {
         try {
             int port = Integer.parseInt(digits);
+            if (port < 0 && key.equals(SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG)) {
+                // As 0, it stands for the bound port.
+                return 0;
+            }
             if (port >= 0 && port <= MAX_PORT) {
                 return port;
             }
@@ -184,7 +188,7 @@ public record ListenerConfig(
         Set<String> boundNames = names(bound);
         for (Endpoint endpoint : advertised) {
             String name = endpoint.listenerName().orElseThrow();
-            if (endpoint.host().equals("0.0.0.0") || endpoint.host().equals("::")) {
+            if (endpoint.host().equals("0.0.0.0")) {
                 problems.add(key + ": listener " + name + " would advertise the address " + endpoint.host()
                         + ", which nobody can connect to; set " + SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG
                         + " to a routable address");
@@ -192,31 +196,20 @@ public record ListenerConfig(
             if (!boundNames.contains(name)) {
                 problems.add(key + ": listener " + name + " is advertised but not among the listeners " + boundNames);
             }
-            if (explicit && endpoint.port() == 0 && portOf(bound, name) != 0) {
-                problems.add(key + ": listener " + name + " advertises port 0 while it is bound to a fixed port");
-            }
         }
-    }
-
-    private static int portOf(List<Endpoint> endpoints, String name) {
-        return endpoints.stream()
-                .filter(endpoint -> endpoint.listenerName().orElseThrow().equals(name))
-                .mapToInt(Endpoint::port)
-                .findFirst()
-                .orElse(0);
     }
 
     private static ListenerName interBroker(Source source, List<String> problems) {
         boolean protocolSet = source.interBrokerProtocol() != null;
         if (source.interBrokerListenerName() == null) {
             String protocol = protocolSet ? source.interBrokerProtocol() : SecurityProtocol.PLAINTEXT.name;
-            return new ListenerName(protocol.toUpperCase(Locale.ROOT));
+            return new ListenerName(protocol.trim().toUpperCase(Locale.ROOT));
         }
         if (protocolSet) {
             problems.add(ReplicationConfigs.INTER_BROKER_LISTENER_NAME_CONFIG + " and "
                     + ReplicationConfigs.INTER_BROKER_SECURITY_PROTOCOL_CONFIG + " cannot both be set");
         }
-        return ListenerName.normalised(source.interBrokerListenerName());
+        return new ListenerName(source.interBrokerListenerName().toUpperCase(Locale.ROOT));
     }
 
     private static void checkInterBroker(

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -176,6 +177,15 @@ class BrokerConfigTest {
         assertThat(warnings).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void anEncodingThatHidesKeysIsNamed(String encoding) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("saved"), "\ufeffzookeeper.connect=127.0.0.1:2181", Charset.forName(encoding));
+        assertThatThrownBy(() -> BrokerConfig.load(file, Map.of()))
+                .hasMessageContaining("is in UTF-16 or has a byte order mark");
+    }
+
     @Test
     void aMissingFileIsNamed() {
         Path file = directory.resolve("absent.properties");
@@ -203,13 +213,15 @@ class BrokerConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "max.connection.creation.rate, 5",
-        "listener.name.plaintext.max.connections, 2",
-        "listener.name.plaintext.max.connection.creation.rate, 2",
+        "ssl.keystore.location, /x",
+        "listener.name.plaintext.max.connections, many",
+        "listener.name.other.max.connections, 2",
+        "listener.name.PLAINTEXT.max.connections, 2",
+        "listener.name.plaintext.num.io.threads, 2",
         "group.coordinator.append.linger.ms, 5",
         "'group.coordinator.rebalance.protocols', 'classic,consumer'"
     })
-    void aLimitWithoutEffectIsAWarning(String key, String value) {
+    void aKeyWithoutEffectIsAWarning(String key, String value) {
         assertThat(warningsOf(() -> with(key, value)))
                 .singleElement(InstanceOfAssertFactories.STRING)
                 .contains(key);
@@ -256,6 +268,7 @@ class BrokerConfigTest {
                 "inter.broker.protocol.version | nine        | inter.broker.protocol.version | nine",
                 "zookeeper.set.acl         | true            | zookeeper.set.acl=true | not supported",
                 "authorizer.class.name     | a.B             | authorizer.class.name=a.B | not supported",
+                "create.topic.policy.class.name | java.lang.String | create.topic.policy | no CreateTopicPolicy",
                 "replica.selector.class    | a.B             | replica.selector.class=a.B | no such class",
                 "replica.selector.class    | java.lang.String | replica.selector.class=java.lang.String | no"
                         + " ReplicaSelector",

@@ -78,7 +78,6 @@ class ListenerConfigTest {
                 "PLAINTEXT://0.0.0.0:9092                         | -                  | -    | listeners | 0.0.0.0",
                 "PLAINTEXT://:9092 | PLAINTEXT://0.0.0.0:9092          | -    | advertised.listeners | 0.0.0.0",
                 "PLAINTEXT://:9092 | INTERNAL://h:1,PLAINTEXT://h:2    | -    | advertised.listeners | not among the listeners",
-                "PLAINTEXT://:9092 | PLAINTEXT://h:0                   | -    | advertised.listeners | port 0",
                 "PLAINTEXT://:9092 | -                       | INTERNAL | inter.broker.listener.name | not an advertised listener",
             })
     void invalidListenersAreRejectedWithTheirKey(
@@ -95,7 +94,6 @@ class ListenerConfigTest {
         assertThat(ListenerConfig.parse(source, () -> "h", problems)).isNull();
         assertThat(problems)
                 .anySatisfy(problem -> assertThat(problem).contains("CARRIER_PIGEON"))
-                .anySatisfy(problem -> assertThat(problem).contains("mapped twice"))
                 .anySatisfy(problem -> assertThat(problem).contains("'nonsense'"))
                 .anySatisfy(problem -> assertThat(problem).contains("cannot both be set"));
     }

@@ -64,15 +64,4 @@ class PluginClassesTest {
                 .singleElement()
                 .isInstanceOf(Reporter.class);
     }
-
-    @Test
-    void aClassWithoutEffectIsAWarning() {
-        assertThat(PluginClasses.doubts(with(
-                        "principal.builder.class",
-                        "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder")))
-                .singleElement()
-                .asString()
-                .startsWith("principal.builder.class");
-        assertThat(PluginClasses.doubts(with("broker.rack", "r1"))).isEmpty();
-    }
 }

@@ -13,6 +13,7 @@ import io.regent.broker.api.controller.AllocateProducerIdsHandler;
 import io.regent.broker.api.controller.AlterPartitionHandler;
 import io.regent.broker.api.controller.ControlRequestHandler;
 import io.regent.broker.api.controller.ControlledShutdownHandler;
+import io.regent.broker.api.controller.ControllerWithPolicy;
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.api.group.FindCoordinatorHandler;
 import io.regent.broker.api.group.GroupAdminHandler;
@@ -51,6 +52,7 @@ import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
+import io.regent.broker.plugin.Policies;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.txn.TransactionCoordinator;
 import io.regent.broker.txn.TransactionRequests;
@@ -97,6 +99,7 @@ public final class BrokerApis implements AutoCloseable {
     private final DynamicConfig dynamicConfig;
     private final AbstractConfig config;
     private final BrokerLoggers loggers;
+    private final Policies policies;
     private final Identity identity;
     private final Storage storage;
     private final LocalController controller;
@@ -109,13 +112,15 @@ public final class BrokerApis implements AutoCloseable {
             Storage storage,
             LocalController controller,
             Remote remote,
-            BrokerLoggers loggers) {
+            BrokerLoggers loggers,
+            Policies policies) {
         this.dynamicConfig = config;
         this.config = config.layers().fixed();
         this.loggers = loggers;
+        this.policies = policies;
         this.identity = identity;
         this.storage = storage;
-        this.controller = controller;
+        this.controller = ControllerWithPolicy.of(controller, policies);
         this.remote = remote;
         this.sessions = new FetchSessions(
                 this.config.getInt(ServerConfigs.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS_CONFIG), Time.SYSTEM);
@@ -192,7 +197,7 @@ public final class BrokerApis implements AutoCloseable {
         TopicConfigs topics = new TopicConfigs(storage.logs()::settings);
         ConfigEntries entries = new ConfigEntries(dynamicConfig, topics);
         ConfigAlterations alterations =
-                new ConfigAlterations(identity.brokerId(), metadata, remote.configs(), dynamicConfig, topics);
+                new ConfigAlterations(identity.brokerId(), metadata, remote.configs(), dynamicConfig, topics, policies);
         new AlterConfigsHandler(identity.brokerId(), alterations, new LoggerAlterations(loggers)).register(router);
         new ClientQuotasHandler(remote.configs()).register(router);
         new ScramCredentialsHandler(remote.configs()).register(router);

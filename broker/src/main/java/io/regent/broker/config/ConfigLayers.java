@@ -29,6 +29,6 @@ public record ConfigLayers(
 
     /** A throttle in bytes a second; no limit while it is not set. */
     public long rate(String key) {
-        return dynamic(key).map(Long::parseLong).orElse(QuotaConfigs.QUOTA_BYTES_PER_SECOND_DEFAULT);
+        return dynamic(key).map(String::trim).map(Long::parseLong).orElse(QuotaConfigs.QUOTA_BYTES_PER_SECOND_DEFAULT);
     }
 }

@@ -1,18 +1,17 @@
 package io.regent.broker.config;
 
+import com.google.common.collect.Sets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.server.config.ReplicationConfigs;
-import org.apache.kafka.server.config.ServerConfigs;
-import org.apache.kafka.server.config.ServerLogConfigs;
-import org.apache.kafka.storage.internals.log.CleanerConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,14 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class DynamicConfig {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicConfig.class);
 
-    /** Sizes of thread pools, which go up or down by a factor of two at a time, as in Kafka. */
-    private static final Set<String> THREADS = Set.of(
-            ServerConfigs.NUM_IO_THREADS_CONFIG,
-            ServerConfigs.BACKGROUND_THREADS_CONFIG,
-            ReplicationConfigs.NUM_REPLICA_FETCHERS_CONFIG,
-            ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG,
-            CleanerConfig.LOG_CLEANER_THREADS_PROP);
-
     /** A part of the broker that applies its configuration. */
     @FunctionalInterface
     public interface Listener {
@@ -40,6 +31,7 @@ public final class DynamicConfig {
     }
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final List<Reconfigurable> plugins = new CopyOnWriteArrayList<>();
     private volatile ConfigLayers layers;
 
     /** Creates the broker's configuration with other values for some keys. Throws ConfigException if they are invalid. */
@@ -77,6 +69,11 @@ public final class DynamicConfig {
         }
     }
 
+    /** Adds a plug-in that was configured with the present values. It checks and gets the changes of the keys that it names. */
+    public void addPlugin(Reconfigurable plugin) {
+        plugins.add(plugin);
+    }
+
     /**
      * Validates new dynamic values for this broker or for all.
      *
@@ -89,15 +86,47 @@ public final class DynamicConfig {
                 checkOne(key, value, perBroker);
             }
         });
-        ConfigLayers now = layers;
-        Map<String, String> sound = usable(proposed, perBroker, false);
         try {
-            AbstractConfig next =
-                    effective(now.fixed(), perBroker ? now.ofCluster() : sound, perBroker ? sound : now.ofBroker());
-            checkThreads(now.effective(), next);
+            ChangeLimits.check(layers.effective(), proposal(proposed, perBroker));
         } catch (ConfigException impossible) {
             throw new InvalidRequestException(impossible.getMessage());
         }
+    }
+
+    /**
+     * Lets the plug-ins validate values that have passed {@link #check}. Takes as long as they take.
+     *
+     * @throws InvalidRequestException if one refuses, or if a new key has no definition and no plug-in can be meant
+     */
+    public void checkWithPlugins(Map<String, String> stored, Map<String, String> proposed, boolean perBroker) {
+        AbstractConfig next = proposal(proposed, perBroker);
+        for (String key : proposed.keySet()) {
+            if (!stored.containsKey(key) && isForNobody(key, next)) {
+                throw new InvalidRequestException("Unknown broker config name: " + key);
+            }
+        }
+        try {
+            concerned(layers.effective(), next)
+                    .forEach(plugin -> plugin.validateReconfiguration(PluginClasses.allValues(next)));
+        } catch (RuntimeException refused) {
+            throw new InvalidRequestException(refused.getMessage(), refused);
+        }
+    }
+
+    private boolean isForNobody(String key, AbstractConfig config) {
+        return keys.definition(key).isEmpty() && !PluginClasses.mayRead(key, config);
+    }
+
+    private List<Reconfigurable> concerned(AbstractConfig before, AbstractConfig after) {
+        return plugins.stream()
+                .filter(plugin -> PluginClasses.isConcerned(plugin, before.originals(), after.originals()))
+                .toList();
+    }
+
+    private AbstractConfig proposal(Map<String, String> proposed, boolean perBroker) {
+        ConfigLayers now = layers;
+        Map<String, String> sound = usable(proposed, perBroker, false);
+        return effective(now.fixed(), perBroker ? now.ofCluster() : sound, perBroker ? sound : now.ofBroker());
     }
 
     private void checkOne(String key, String value, boolean perBroker) {
@@ -108,27 +137,6 @@ public final class DynamicConfig {
             keys.checkValue(key, value);
         } catch (ConfigException bad) {
             throw new InvalidRequestException(bad.getMessage());
-        }
-    }
-
-    private static void checkThreads(AbstractConfig now, AbstractConfig next) {
-        for (String key : THREADS) {
-            int before = now.getInt(key);
-            int after = next.getInt(key);
-            if (after == before) {
-                continue;
-            }
-            String failed =
-                    "Dynamic thread count update validation failed for " + key + "=" + after + ", value should ";
-            if (after <= 0) {
-                throw new ConfigException(failed + "be at least 1");
-            }
-            if (after < before / 2) {
-                throw new ConfigException(failed + "be at least half the current value " + before);
-            }
-            if (after > before * 2) {
-                throw new ConfigException(failed + "not be greater than double the current value " + before);
-            }
         }
     }
 
@@ -146,17 +154,38 @@ public final class DynamicConfig {
         try {
             layers = new ConfigLayers(before.fixed(), cluster, broker, effective(before.fixed(), cluster, broker));
         } catch (ConfigException impossible) {
-            LOG.error("The stored configuration {} {} is not applied: {}", cluster, broker, impossible.getMessage());
+            LOG.error(
+                    "The stored configuration {} {} is not applied: {}",
+                    forLog(cluster),
+                    forLog(broker),
+                    impossible.getMessage());
             return;
         }
-        LOG.info("Brokers are configured with {}, this one with {}", new TreeMap<>(cluster), new TreeMap<>(broker));
-        for (Listener listener : listeners) {
-            try {
-                listener.configured(layers);
-            } catch (RuntimeException e) {
-                LOG.error("A part of the broker did not take its configuration", e);
-            }
+        LOG.info("Brokers are configured with {}, this one with {}", forLog(cluster), forLog(broker));
+        Sets.union(cluster.keySet(), broker.keySet()).forEach(this::warnIfWithoutEffect);
+        listeners.forEach(listener -> apply(() -> listener.configured(layers)));
+        concerned(before.effective(), layers.effective())
+                .forEach(plugin -> apply(() -> plugin.reconfigure(PluginClasses.allValues(layers.effective()))));
+    }
+
+    private static void apply(Runnable change) {
+        try {
+            change.run();
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("A part of the broker did not take its configuration", e);
         }
+    }
+
+    private void warnIfWithoutEffect(String key) {
+        Optional<String> reason =
+                isForNobody(key, layers.effective()) ? Optional.of("it is unknown") : KeysWithoutEffect.reason(key);
+        reason.ifPresent(why -> LOG.warn("Stored configuration {} has no effect on this broker: {}", key, why));
+    }
+
+    private Map<String, String> forLog(Map<String, String> values) {
+        Map<String, String> shown = new TreeMap<>(values);
+        shown.replaceAll((key, value) -> keys.isSensitive(key) ? Password.HIDDEN : value);
+        return shown;
     }
 
     private Map<String, String> usable(Map<String, String> stored, boolean perBroker, boolean report) {
@@ -179,7 +208,6 @@ public final class DynamicConfig {
             AbstractConfig fixed, Map<String, String> ofCluster, Map<String, String> ofBroker) {
         Map<String, String> over = new HashMap<>(ofCluster);
         over.putAll(ofBroker);
-        over.keySet().removeIf(key -> !keys.isFixed(key));
         return over.isEmpty() ? fixed : alteration.with(over);
     }
 }

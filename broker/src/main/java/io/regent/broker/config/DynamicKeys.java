@@ -4,10 +4,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.config.ConfigSynonym;
@@ -26,13 +30,12 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
  * <p>Immutable. Keys that are dynamic in Apache Kafka but not in Regent are rejected with an error, not ignored.
  */
 public final class DynamicKeys {
-    private static final String LISTENER_PREFIX = "listener.name.";
 
     /** Keys that exist at run time only, with their types and limits. */
     private static final ConfigDef THROTTLES = QuotaConfigs.brokerQuotaConfigs();
 
     /** The keys that {@link DynamicConfig}'s listeners apply at once. Recovery threads are applied at the next start. */
-    private static final Set<String> APPLIED = Stream.of(
+    static final Set<String> APPLIED = Stream.of(
                     topicDefaults(),
                     Stream.of(
                             CleanerConfig.LOG_CLEANER_THREADS_PROP,
@@ -46,6 +49,9 @@ public final class DynamicKeys {
                             ReplicationConfigs.NUM_REPLICA_FETCHERS_CONFIG,
                             ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG,
                             SocketServerConfigs.MAX_CONNECTIONS_CONFIG,
+                            SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG,
+                            SocketServerConfigs.NUM_NETWORK_THREADS_CONFIG,
+                            MetricConfigs.METRIC_REPORTER_CLASSES_CONFIG,
                             SocketServerConfigs.MAX_CONNECTIONS_PER_IP_CONFIG,
                             SocketServerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES_CONFIG,
                             TransactionLogConfigs.PRODUCER_ID_EXPIRATION_MS_CONFIG,
@@ -56,18 +62,25 @@ public final class DynamicKeys {
             .flatMap(keys -> keys)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Keys that are dynamic in Apache Kafka for a single broker, but not for all. */
-    private static final Set<String> KAFKA_ONLY_PER_BROKER = Set.of(
+    /** Apache Kafka changes these for a single broker while it runs. */
+    private static final Set<String> NEED_A_RESTART = Set.of(
             SocketServerConfigs.LISTENERS_CONFIG,
             SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG,
-            SocketServerConfigs.LISTENER_SECURITY_PROTOCOL_MAP_CONFIG);
+            SocketServerConfigs.LISTENER_SECURITY_PROTOCOL_MAP_CONFIG,
+            BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG);
 
-    private static final Set<String> KAFKA_ONLY = Set.of(
-            SocketServerConfigs.NUM_NETWORK_THREADS_CONFIG,
-            SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG,
-            MetricConfigs.METRIC_REPORTER_CLASSES_CONFIG,
+    /** Stored without effect, as by a Kafka broker without tiered storage. Other brokers of the cluster may need them. */
+    private static final Set<String> TIERED_STORAGE = Set.of(
             RemoteLogManagerConfig.LOG_LOCAL_RETENTION_MS_PROP,
-            RemoteLogManagerConfig.LOG_LOCAL_RETENTION_BYTES_PROP);
+            RemoteLogManagerConfig.LOG_LOCAL_RETENTION_BYTES_PROP,
+            RemoteLogManagerConfig.REMOTE_LOG_INDEX_FILE_CACHE_TOTAL_SIZE_BYTES_PROP,
+            RemoteLogManagerConfig.REMOTE_FETCH_MAX_WAIT_MS_PROP,
+            RemoteLogManagerConfig.REMOTE_LOG_MANAGER_COPY_MAX_BYTES_PER_SECOND_PROP,
+            RemoteLogManagerConfig.REMOTE_LOG_MANAGER_FETCH_MAX_BYTES_PER_SECOND_PROP);
+
+    /** Stored for a single broker without effect, as by a Kafka broker whose listeners are plain text. */
+    private static final Pattern SECURITY = Pattern.compile("ssl\\.(?!allow\\.|principal\\.).*"
+            + "|sasl\\.(kerberos\\..*|login\\.refresh\\..*|jaas\\.config|enabled\\.mechanisms|mechanism\\.inter\\..*)");
 
     private final Map<String, ConfigDef.ConfigKey> definitions;
 
@@ -96,45 +109,71 @@ public final class DynamicKeys {
         return ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.values().stream().filter(key -> !fixed.contains(key));
     }
 
-    /** Whether changing the key at run time has an effect. */
+    /** Whether DescribeConfigs calls the key changeable. As in Kafka, it does not for throttles and keys of one listener. */
     public boolean isDynamic(String key) {
-        return APPLIED.contains(key);
+        return isFixed(key)
+                && (APPLIED.contains(key)
+                        || TIERED_STORAGE.contains(key)
+                        || SECURITY.matcher(key).matches());
     }
 
-    /** Why the key cannot be changed at run time, for one broker or for all; empty if it can. */
+    /** Why the key cannot be changed at run time, for one broker or for all; empty if it can, or if it has no definition. */
     public Optional<String> refusal(String key, boolean perBroker) {
-        if (APPLIED.contains(key)) {
+        Optional<ListenerKey> ofListener = ListenerKey.parse(key);
+        if (APPLIED.contains(key)
+                || TIERED_STORAGE.contains(key)
+                || ofListener.filter(ListenerKey::isLimit).isPresent()) {
             return Optional.empty();
         }
-        String base = key.startsWith(LISTENER_PREFIX) ? "" : key;
-        if (KAFKA_ONLY_PER_BROKER.contains(base) || base.isEmpty()) {
-            return Optional.of(
-                    perBroker
-                            ? key + " cannot be changed while a Regent broker runs: set it in server.properties and"
-                                    + " restart the broker"
-                            : "Cannot update these configs at default cluster level, broker id must be specified: "
-                                    + key);
+        if (ofListener.isPresent() || NEED_A_RESTART.contains(key) || isDynamic(key)) {
+            return refusalAboutListeners(key, perBroker);
         }
-        if (KAFKA_ONLY.contains(key)) {
-            return Optional.of(key + " cannot be changed while a Regent broker runs: set it in server.properties and"
-                    + " restart the broker");
-        }
-        return Optional.of(
-                isFixed(key)
-                        ? "Cannot update these configs dynamically: " + key
-                        : "Unknown broker config name: " + key);
+        // With a provider of its own choice, a client could read the broker's files and environment.
+        return isFixed(key) || key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
+                ? Optional.of("Cannot update these configs dynamically: " + key)
+                : Optional.empty();
     }
 
-    /** The definition of a dynamic key. */
+    private Optional<String> refusalAboutListeners(String key, boolean perBroker) {
+        if (SslConfigs.RECONFIGURABLE_CONFIGS.contains(key)) {
+            return Optional.of(key + " can be changed only for one listener, as listener.name.NAME." + key);
+        }
+        if (!perBroker) {
+            return Optional.of(
+                    "Cannot update these configs at default cluster level, broker id must be specified: " + key);
+        }
+        if (!isDynamic(key) && !SslConfigs.RECONFIGURABLE_CONFIGS.contains(ListenerKey.baseOf(key))) {
+            return Optional.of(key + " cannot be changed while a Regent broker runs");
+        }
+        return isSensitive(key)
+                ? Optional.of(key + " is a password, and a Regent broker stores none")
+                : Optional.empty();
+    }
+
+    /** Whether the value must not be shown or logged: that of a password, or of a key that could be one. */
+    public boolean isSensitive(String key) {
+        return definition(key)
+                .map(known -> known.type == ConfigDef.Type.PASSWORD)
+                .orElse(true);
+    }
+
+    /** The definition of a key, also of a throttle or with the prefix of a listener. */
     public Optional<ConfigDef.ConfigKey> definition(String key) {
         ConfigDef.ConfigKey throttle = THROTTLES.configKeys().get(key);
-        return Optional.ofNullable(throttle != null ? throttle : definitions.get(key));
+        return Optional.ofNullable(throttle != null ? throttle : definitions.get(ListenerKey.baseOf(key)));
     }
 
-    /** @throws ConfigException if the value has the wrong type or is out of range */
+    /** @throws ConfigException if the value has the wrong type, is out of range, or has a variable */
     public void checkValue(String key, String value) {
-        ConfigDef.ConfigKey known =
-                definition(key).orElseThrow(() -> new ConfigException("Unknown broker config name: " + key));
+        // A client could read by DescribeConfigs whatever the providers of server.properties can read.
+        if (value.contains("${") && value.indexOf(':', value.indexOf("${")) >= 0) {
+            throw new ConfigException(key + ": variables of config.providers count in server.properties only");
+        }
+        definition(key).ifPresent(known -> checkValue(key, value, known));
+    }
+
+    /** @throws ConfigException if the value does not fit the definition */
+    public static void checkValue(String key, String value, ConfigDef.ConfigKey known) {
         Object parsed = ConfigDef.parseType(key, value, known.type);
         if (known.validator != null) {
             known.validator.ensureValid(key, parsed);
@@ -145,6 +184,9 @@ public final class DynamicKeys {
      * The key and its synonyms in other units, by precedence, such as milliseconds, minutes and hours of retention.
      */
     public static List<String> synonyms(String key) {
+        if (ListenerKey.parse(key).isPresent()) {
+            return List.of(key, ListenerKey.baseOf(key));
+        }
         if (key.equals(ServerLogConfigs.LOG_FLUSH_SCHEDULER_INTERVAL_MS_CONFIG)) {
             // It is the default of log.flush.interval.ms, but also a setting of its own.
             return List.of(key);

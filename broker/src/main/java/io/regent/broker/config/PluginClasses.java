@@ -1,17 +1,32 @@
 package io.regent.broker.config;
 
+import com.google.common.base.Splitter;
+import com.google.common.base.Throwables;
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Configurable;
+import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SecurityConfig;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.config.QuotaConfigs;
 import org.apache.kafka.server.config.ReplicationConfigs;
+import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.metrics.MetricConfigs;
+import org.apache.kafka.server.policy.AlterConfigPolicy;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,37 +39,77 @@ import org.slf4j.LoggerFactory;
 public final class PluginClasses {
     private static final Logger LOG = LoggerFactory.getLogger(PluginClasses.class);
 
-    /** Keys of plug-ins that Regent does not support. */
-    private static final List<String> WITHOUT_EFFECT = List.of(
-            BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG,
+    /** A broker does not start without these: it would not do what the operator relies on. */
+    private static final Map<String, Class<?>> REQUIRED = new TreeMap<>(Map.of(
+            ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG,
+            ReplicaSelector.class,
+            ServerLogConfigs.CREATE_TOPIC_POLICY_CLASS_NAME_CONFIG,
+            CreateTopicPolicy.class,
+            ServerLogConfigs.ALTER_CONFIG_POLICY_CLASS_NAME_CONFIG,
+            AlterConfigPolicy.class));
+
+    private static final Set<String> OPTIONAL = Set.of(
+            MetricConfigs.METRIC_REPORTER_CLASSES_CONFIG,
+            MetricConfigs.KAFKA_METRICS_REPORTER_CLASSES_CONFIG,
+            SecurityConfig.SECURITY_PROVIDERS_CONFIG,
             QuotaConfigs.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG,
-            MetricConfigs.KAFKA_METRICS_REPORTER_CLASSES_CONFIG);
+            BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG);
 
     private PluginClasses() {}
 
     /** An error for each required class that does not exist or has the wrong type. */
     public static List<String> problems(AbstractConfig config) {
-        String key = ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG;
         List<String> problems = new ArrayList<>();
-        for (String name : named(config, key)) {
-            try {
-                var unused = Utils.loadClass(name, ReplicaSelector.class);
-            } catch (ClassNotFoundException | LinkageError e) {
-                problems.add(key + "=" + name + ": there is no such class on the class path");
-            } catch (ClassCastException e) {
-                problems.add(key + "=" + name + ": the class is no ReplicaSelector");
-            }
-        }
+        REQUIRED.forEach((key, kind) ->
+                named(config, key).forEach(name -> problem(key, name, kind).ifPresent(problems::add)));
         return problems;
     }
 
-    /** A warning for each key that is set but has no effect. */
-    public static List<String> doubts(AbstractConfig config) {
-        return WITHOUT_EFFECT.stream()
-                .filter(key -> config.originals().containsKey(key)
-                        && !named(config, key).isEmpty())
-                .map(key -> key + " has no effect on a Regent broker")
-                .toList();
+    /** Why a class cannot be a plug-in of this kind; empty if it can. */
+    public static Optional<String> problem(String key, String name, Class<?> kind) {
+        try {
+            var unused = Utils.loadClass(name, kind).getDeclaredConstructor();
+            return Optional.empty();
+        } catch (ClassNotFoundException e) {
+            return Optional.of(key + "=" + name + ": there is no such class on the class path");
+        } catch (ClassCastException e) {
+            return Optional.of(key + "=" + name + ": the class is no " + kind.getSimpleName());
+        } catch (NoSuchMethodException | LinkageError e) {
+            return Optional.of(failure(key, name, e));
+        }
+    }
+
+    /** The message for a plug-in that failed. */
+    public static String failure(String key, String name, Throwable thrown) {
+        return key + "=" + name + " cannot be used: " + Throwables.getRootCause(thrown);
+    }
+
+    /** Whether a key without a definition may be meant for a plug-in. Those of others do not say which keys they read. */
+    public static boolean mayRead(String key, AbstractConfig config) {
+        return isOfBuiltIn(key)
+                || Sets.union(REQUIRED.keySet(), OPTIONAL).stream()
+                        .flatMap(plugin -> named(config, plugin).stream())
+                        .anyMatch(name -> !name.startsWith("org.apache.kafka.common."));
+    }
+
+    /** Whether it is a key without a definition that Kafka's own classes read. */
+    public static boolean isOfBuiltIn(String key) {
+        return JmxReporter.RECONFIGURABLE_CONFIGS.contains(key)
+                || key.startsWith(CommonClientConfigs.METRICS_CONTEXT_PREFIX)
+                || key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG);
+    }
+
+    /** What a plug-in gets at a change: parsed values of the keys with a definition, texts of the others. */
+    public static Map<String, Object> allValues(AbstractConfig config) {
+        Map<String, Object> all = new HashMap<>(config.originals());
+        all.putAll(config.values());
+        return all;
+    }
+
+    /** Whether one of the keys that the plug-in follows has changed. */
+    public static boolean isConcerned(Reconfigurable plugin, Map<String, ?> before, Map<String, ?> after) {
+        return plugin.reconfigurableConfigs().stream()
+                .anyMatch(key -> !Objects.equals(before.get(key), after.get(key)));
     }
 
     /**
@@ -88,11 +143,12 @@ public final class PluginClasses {
             plugin.configure(config.originals());
             return plugin;
         } catch (ClassNotFoundException | RuntimeException | LinkageError e) {
-            throw new ConfigException(key + "=" + name + " cannot be used: " + e.getMessage());
+            throw new ConfigException(failure(key, name, e));
         }
     }
 
-    private static List<String> named(AbstractConfig config, String key) {
+    /** The names of the classes in the value of a key. */
+    public static List<String> named(AbstractConfig config, String key) {
         return switch (config.values().get(key)) {
             case null -> List.of();
             case Class<?> type -> List.of(type.getName());
@@ -101,7 +157,8 @@ public final class PluginClasses {
                         .map(String::valueOf)
                         .filter(name -> !name.isBlank())
                         .toList();
-            case Object name -> List.of(name.toString());
+            case Object name ->
+                Splitter.on(',').trimResults().omitEmptyStrings().splitToList(name.toString());
         };
     }
 }

@@ -45,7 +45,8 @@ public record ReplicaSettings(
             int minBytes,
             int waitMaxMs,
             int backoffMs,
-            int socketTimeoutMs) {}
+            int socketTimeoutMs,
+            PeerSockets sockets) {}
 
     /**
      * @param brokerId the id this broker runs under, which may have been generated
@@ -65,7 +66,8 @@ public record ReplicaSettings(
                         config.getInt(ReplicationConfigs.REPLICA_FETCH_MIN_BYTES_CONFIG),
                         config.getInt(ReplicationConfigs.REPLICA_FETCH_WAIT_MAX_MS_CONFIG),
                         config.getInt(ReplicationConfigs.REPLICA_FETCH_BACKOFF_MS_CONFIG),
-                        config.getInt(ReplicationConfigs.REPLICA_SOCKET_TIMEOUT_MS_CONFIG)),
+                        config.getInt(ReplicationConfigs.REPLICA_SOCKET_TIMEOUT_MS_CONFIG),
+                        PeerSockets.ofFollowers(config)),
                 new ReplicationThrottle.Window(
                         config.getInt(QuotaConfigs.NUM_REPLICATION_QUOTA_SAMPLES_CONFIG),
                         config.getInt(QuotaConfigs.REPLICATION_QUOTA_WINDOW_SIZE_SECONDS_CONFIG)),

@@ -76,7 +76,7 @@ class DynamicConfigTest {
 
         assertThat(config.layers().effective().getInt("num.io.threads")).isEqualTo(8);
         assertThat(config.layers().effective().getLong("log.retention.ms")).isEqualTo(9);
-        assertThat(config.layers().ofCluster()).containsOnlyKeys("log.retention.ms");
+        assertThat(config.layers().ofCluster()).containsOnlyKeys("log.retention.ms", "no.such.key");
     }
 
     @Test
@@ -92,11 +92,23 @@ class DynamicConfigTest {
     @Test
     void aKeyThatIsNotDynamicIsNamedInTheError() {
         refused(Map.of("log.dirs", "/x"), true, "Cannot update these configs dynamically: log.dirs");
-        refused(Map.of("no.such.key", "1"), true, "Unknown broker config name: no.such.key");
         refused(Map.of("listeners", "PLAINTEXT://:1"), false, "broker id must be specified: listeners");
         refused(Map.of("listeners", "PLAINTEXT://:1"), true, "listeners cannot be changed while");
-        refused(Map.of("listener.name.external.ssl.keystore.location", "/x"), true, "cannot be changed while");
-        refused(Map.of("num.network.threads", "4"), false, "num.network.threads cannot be changed while");
+        refused(Map.of("listener.name.external.ssl.client.auth", "none"), true, "cannot be changed while");
+        refused(Map.of("listener.name.external.ssl.key.password", "x"), true, "ssl.key.password is a password");
+    }
+
+    @Test
+    void aClientCannotUseConfigProviders() {
+        refused(Map.of("config.providers", "env"), true, "config.providers");
+        refused(Map.of("ssl.protocol", "${env:SOME_NAME}"), true, "in server.properties only");
+    }
+
+    @Test
+    void aThrottleMayHaveBlanksAroundIt() {
+        DynamicConfig config = config();
+        config.update(Map.of("leader.replication.throttled.rate", " 5 "), Map.of());
+        assertThat(config.layers().rate("leader.replication.throttled.rate")).isEqualTo(5);
     }
 
     @Test

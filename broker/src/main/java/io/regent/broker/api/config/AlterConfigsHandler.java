@@ -93,8 +93,8 @@ public final class AlterConfigsHandler {
                 .map(config -> new ConfigChange.Op(config.name(), config.configOperation(), config.value()))
                 .toList());
         return switch (resource.type()) {
-            case TOPIC -> alterations.ofTopic(resource.name(), change::apply, validateOnly);
-            case BROKER -> alterations.ofBroker(resource.name(), change::apply, validateOnly);
+            case TOPIC -> alterations.ofTopic(resource.name(), change, validateOnly);
+            case BROKER -> alterations.ofBroker(resource.name(), change, validateOnly);
             case BROKER_LOGGER -> {
                 ConfigAlterations.requireThisBroker(resource.name(), brokerId);
                 loggers.alter(change, validateOnly);
@@ -136,8 +136,10 @@ public final class AlterConfigsHandler {
         Map<String, String> replacement = new TreeMap<>();
         requested.configs().forEach(config -> replacement.put(config.name(), config.value()));
         return switch (resource.type()) {
-            case TOPIC -> alterations.ofTopic(resource.name(), (before, definitions) -> replacement, validateOnly);
-            case BROKER -> alterations.ofBroker(resource.name(), (before, definitions) -> replacement, validateOnly);
+            case TOPIC ->
+                alterations.ofTopic(resource.name(), new ConfigAlterations.Replacement(replacement), validateOnly);
+            case BROKER ->
+                alterations.ofBroker(resource.name(), new ConfigAlterations.Replacement(replacement), validateOnly);
             default -> throw unknown(requested.resourceType());
         };
     }

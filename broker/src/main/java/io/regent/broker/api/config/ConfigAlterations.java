@@ -3,17 +3,19 @@ package io.regent.broker.api.config;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.plugin.Policies;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
@@ -29,24 +31,39 @@ public final class ConfigAlterations {
     private final ConfigStore store;
     private final DynamicConfig config;
     private final TopicConfigs topics;
+    private final Policies policies;
 
     public ConfigAlterations(
-            int brokerId, MetadataCache metadata, ConfigStore store, DynamicConfig config, TopicConfigs topics) {
+            int brokerId,
+            MetadataCache metadata,
+            ConfigStore store,
+            DynamicConfig config,
+            TopicConfigs topics,
+            Policies policies) {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.store = store;
         this.config = config;
         this.topics = topics;
+        this.policies = policies;
     }
 
-    /**
-     * Computes the new overrides from the current ones.
-     *
-     * <p>The second argument looks up the definition of a key of this type of resource.
-     */
-    @FunctionalInterface
+    /** What a request wants for one resource. */
     interface Alteration {
+        /** The keys and values as the request has them. */
+        Map<String, String> requested();
+
+        /** Computes the new overrides from the current ones, with the definitions of this type of resource. */
         Map<String, String> apply(Map<String, String> before, Function<String, Optional<ConfigKey>> definitions);
+    }
+
+    /** Replaces all overrides, as AlterConfigs does. */
+    record Replacement(Map<String, String> requested) implements Alteration {
+        @Override
+        public Map<String, String> apply(
+                Map<String, String> before, Function<String, Optional<ConfigKey>> definitions) {
+            return requested;
+        }
     }
 
     /**
@@ -58,16 +75,25 @@ public final class ConfigAlterations {
         if (name.isEmpty()) {
             throw new InvalidRequestException("Default topic resources are not allowed.");
         }
-        Topic.validate(name);
         if (!metadata.current().contains(name)) {
             throw new UnknownTopicOrPartitionException("The topic '" + name + "' does not exist.");
         }
-        return alter(EntityType.TOPICS, name, validateOnly, before -> {
+        UnaryOperator<Map<String, String>> change = before -> {
             Map<String, String> after = alteration.apply(
                     before, key -> Optional.ofNullable(LogConfig.configKeys().get(key)));
             topics.validate(after);
             return after;
-        });
+        };
+        if (!validateOnly && !policies.checksConfigs()) {
+            return write(EntityType.TOPICS, name, change);
+        }
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        return alter(
+                EntityType.TOPICS,
+                name,
+                validateOnly,
+                change,
+                (before, after) -> policies.check(resource, alteration.requested(), after));
     }
 
     /**
@@ -81,18 +107,31 @@ public final class ConfigAlterations {
             requireThisBroker(name, brokerId);
         }
         String entity = perBroker ? Integer.toString(brokerId) : ConfigZnode.DEFAULT_ENTITY;
-        return alter(EntityType.BROKERS, entity, validateOnly, before -> {
+        UnaryOperator<Map<String, String>> change = before -> {
             Map<String, String> after = alteration.apply(before, config.keys()::definition);
             config.check(before, after, perBroker);
             return after;
+        };
+        return alter(EntityType.BROKERS, entity, validateOnly, change, (before, after) -> {
+            config.checkWithPlugins(before, after, perBroker);
+            policies.check(new ConfigResource(ConfigResource.Type.BROKER, name), alteration.requested(), after);
         });
     }
 
+    /** @param plugins see the change once and in advance, since the store may repeat it, on a thread that must not block */
     private CompletableFuture<Void> alter(
-            EntityType type, String name, boolean validateOnly, UnaryOperator<Map<String, String>> change) {
-        CompletableFuture<Map<String, String>> done =
-                validateOnly ? store.read(type, name).thenApply(change) : store.change(type, name, change);
-        return done.thenApply(overrides -> null);
+            EntityType type,
+            String name,
+            boolean validateOnly,
+            UnaryOperator<Map<String, String>> change,
+            BiConsumer<Map<String, String>, Map<String, String>> plugins) {
+        CompletableFuture<Void> allowed = store.read(type, name)
+                .thenAcceptAsync(before -> plugins.accept(before, change.apply(before)), policies.executor());
+        return validateOnly ? allowed : allowed.thenCompose(done -> write(type, name, change));
+    }
+
+    private CompletableFuture<Void> write(EntityType type, String name, UnaryOperator<Map<String, String>> change) {
+        return store.change(type, name, change).thenApply(overrides -> null);
     }
 
     /** @throws InvalidRequestException when a resource names another broker, or none */

@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  * The operations on one resource in an IncrementalAlterConfigs request (KIP-339). Immutable; applying them twice has
  * the same result as applying them once.
  */
-record ConfigChange(List<Op> ops) {
+record ConfigChange(List<Op> ops) implements ConfigAlterations.Alteration {
     /**
      * One operation.
      *
@@ -56,13 +56,21 @@ record ConfigChange(List<Op> ops) {
         }
     }
 
+    @Override
+    public Map<String, String> requested() {
+        Map<String, String> requested = new TreeMap<>();
+        ops.forEach(op -> requested.put(op.key, op.value));
+        return requested;
+    }
+
     /**
      * The overrides after this change.
      *
      * @param definitions looks up the definition of a key; values are not validated here
      * @throws InvalidConfigurationException when APPEND or SUBTRACT is used on a key that is not a list
      */
-    Map<String, String> apply(Map<String, String> before, Function<String, Optional<ConfigKey>> definitions) {
+    @Override
+    public Map<String, String> apply(Map<String, String> before, Function<String, Optional<ConfigKey>> definitions) {
         Map<String, String> after = new TreeMap<>(before);
         for (Op op : ops) {
             switch (OpType.forId(op.type)) {

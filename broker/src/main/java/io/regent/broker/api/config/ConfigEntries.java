@@ -5,6 +5,7 @@ import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
@@ -83,19 +85,22 @@ public final class ConfigEntries {
     List<DescribeConfigsResourceResult> ofBroker() {
         ConfigLayers layers = config.layers();
         Collection<String> names = new TreeSet<>(layers.effective().originals().keySet());
-        names.addAll(layers.ofCluster().keySet());
-        names.addAll(layers.ofBroker().keySet());
         keys.shown().forEach(key -> names.add(key.name));
-        Map<String, ?> values = layers.effective().values();
-        return names.stream().map(name -> brokerEntry(layers, values, name)).toList();
+        Map<String, Object> values = new HashMap<>(layers.effective().originals());
+        values.putAll(layers.effective().nonInternalValues());
+        return names.stream()
+                .map(name ->
+                        brokerEntry(name, brokerValue(layers, name, values.get(name)), brokerSynonyms(layers, name)))
+                .toList();
     }
 
-    private DescribeConfigsResourceResult brokerEntry(ConfigLayers layers, Map<String, ?> values, String name) {
-        Optional<ConfigKey> key = keys.definition(name);
-        String value = keys.isFixed(name)
-                ? shown(values.get(name), typeOf(name))
-                : key.flatMap(throttle -> layers.dynamic(name)).orElse(null);
-        return brokerEntry(name, value, brokerSynonyms(layers, name));
+    /** As in Kafka, a dynamic value in one unit hides those of server.properties in the others. */
+    private String brokerValue(ConfigLayers layers, String name, Object value) {
+        String finest = name.equals(ServerLogConfigs.LOG_FLUSH_SCHEDULER_INTERVAL_MS_CONFIG)
+                ? ServerLogConfigs.LOG_FLUSH_INTERVAL_MS_CONFIG
+                : DynamicKeys.synonyms(name).get(0);
+        boolean hidden = !finest.equals(name) && layers.dynamic(finest).isPresent();
+        return shown(hidden ? keys.definition(name).orElseThrow().defaultValue : value, typeOf(name));
     }
 
     /** The keys of the dynamic configuration of all brokers, by name. */
@@ -116,8 +121,10 @@ public final class ConfigEntries {
             String name, String value, List<DescribeConfigsSynonym> synonyms) {
         return entry(name, value, typeOf(name), synonyms)
                 .setReadOnly(!keys.isDynamic(name))
-                .setDocumentation(
-                        keys.definition(name).map(known -> known.documentation).orElse(null));
+                .setDocumentation(keys.definition(name)
+                        .filter(known -> keys.isFixed(name))
+                        .map(known -> known.documentation)
+                        .orElse(null));
     }
 
     /**
@@ -179,6 +186,9 @@ public final class ConfigEntries {
     }
 
     private static String shown(Object value, Optional<ConfigDef.Type> type) {
-        return isSensitive(type) ? null : ConfigDef.convertToString(value, type.get());
+        if (isSensitive(type)) {
+            return null;
+        }
+        return value instanceof String text ? text : ConfigDef.convertToString(value, type.get());
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
@@ -50,6 +51,10 @@ public final class TopicConfigs {
      * @throws InvalidConfigurationException naming an unknown key, or values that cannot be combined
      */
     void validate(Map<String, String> overrides) {
+        String tiered = TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
+        if (Boolean.parseBoolean(overrides.getOrDefault(tiered, "").trim())) {
+            throw new ConfigException(tiered, true, "tiered storage is not supported");
+        }
         // Without tiered storage, and in ZooKeeper mode.
         LogConfig.validate(
                 Map.of(),

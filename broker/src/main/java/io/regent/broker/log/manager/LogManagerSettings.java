@@ -11,8 +11,6 @@ import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The configuration of a log manager, at start and after each change. Immutable; any thread may read it.
@@ -28,8 +26,6 @@ public record LogManagerSettings(
         Intervals intervals,
         Producers producers,
         CleanerConfig cleaner) {
-
-    private static final Logger LOG = LoggerFactory.getLogger(LogManagerSettings.class);
 
     /** How often the periodic tasks run, in ms; the first time after {@code initialDelayMs}. */
     public record Intervals(
@@ -58,7 +54,6 @@ public record LogManagerSettings(
      * @throws org.apache.kafka.common.config.ConfigException naming the key, when a value is impossible
      */
     public static LogManagerSettings from(AbstractConfig config) {
-        warnOfFormatVersion(config);
         return new LogManagerSettings(
                 logDirs(config),
                 config.getInt(ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG),
@@ -86,15 +81,6 @@ public record LogManagerSettings(
     /** A topic's configuration: its own settings over the broker's defaults. */
     public LogConfig topicConfig(Properties overrides) {
         return LogConfig.fromProps(defaultLogConfig.originals(), overrides);
-    }
-
-    @SuppressWarnings("deprecation") // Upgraded clusters have it.
-    private static void warnOfFormatVersion(AbstractConfig config) {
-        String key = ServerLogConfigs.LOG_MESSAGE_FORMAT_VERSION_CONFIG;
-        Object version = config.originals().get(key);
-        if (version != null && TopicOverrides.isOldFormat(version)) {
-            LOG.warn("{}={} has no effect: records are stored in the newest format", key, version);
-        }
     }
 
     private static List<File> logDirs(AbstractConfig config) {

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.fetcher;
 
+import io.regent.broker.replica.PeerSockets;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
@@ -51,10 +52,14 @@ public final class BlockingSender implements AutoCloseable {
      * @param timeoutMs for connecting and for each answer
      */
     public BlockingSender(String name, ListenerName listener, int timeoutMs, Time time) {
+        this(name, listener, timeoutMs, PeerSockets.within(timeoutMs), time);
+    }
+
+    BlockingSender(String name, ListenerName listener, int timeoutMs, PeerSockets sockets, Time time) {
         this.time = time;
         this.timeoutMs = timeoutMs;
         this.metrics = new Metrics(time);
-        this.client = PeerClients.create(name, listener, timeoutMs, RECONNECT_AT_ONCE, time, metrics);
+        this.client = PeerClients.create(name, listener, timeoutMs, RECONNECT_AT_ONCE, sockets, time, metrics);
     }
 
     /**

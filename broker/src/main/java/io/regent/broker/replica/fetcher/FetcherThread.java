@@ -96,6 +96,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
                     "broker-" + settings.brokerId() + "-fetcher-" + index,
                     settings.interBrokerListener(),
                     settings.fetchers().socketTimeoutMs(),
+                    settings.fetchers().sockets(),
                     context.time());
             FetcherThread fetcher =
                     new FetcherThread(name, new LeaderEndpoint(source, sender, context), partitions::find, context);

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.fetcher;
 
+import io.regent.broker.replica.PeerSockets;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ManualMetadataUpdater;
@@ -30,6 +31,17 @@ public final class PeerClients {
      */
     public static NetworkClient create(
             String name, ListenerName listener, int timeoutMs, long reconnectBackoffMs, Time time, Metrics metrics) {
+        return create(name, listener, timeoutMs, reconnectBackoffMs, PeerSockets.within(timeoutMs), time, metrics);
+    }
+
+    static NetworkClient create(
+            String name,
+            ListenerName listener,
+            int timeoutMs,
+            long reconnectBackoffMs,
+            PeerSockets sockets,
+            Time time,
+            Metrics metrics) {
         LogContext logContext = new LogContext("[" + name + "] ");
         PlaintextChannelBuilder channels = new PlaintextChannelBuilder(listener);
         channels.configure(Map.of());
@@ -51,10 +63,10 @@ public final class PeerClients {
                 reconnectBackoffMs,
                 reconnectBackoffMs,
                 Selectable.USE_DEFAULT_BUFFER_SIZE,
-                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                sockets.receiveBufferBytes(),
                 timeoutMs,
-                timeoutMs,
-                timeoutMs,
+                sockets.setupTimeoutMs(),
+                sockets.setupTimeoutMaxMs(),
                 time,
                 true,
                 new ApiVersions(),

@@ -8,6 +8,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.DelayedOperations;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
+import io.regent.broker.replica.PeerSockets;
 import io.regent.broker.replica.ReplicaMetrics;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.ReplicationThrottle;
@@ -89,7 +90,8 @@ public final class TestBroker implements AutoCloseable {
                 LISTENER,
                 LAG_MS,
                 5_000,
-                new ReplicaSettings.FetcherSettings(1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000),
+                new ReplicaSettings.FetcherSettings(
+                        1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000, PeerSockets.within(70_000)),
                 new ReplicationThrottle.Window(11, 1),
                 new ReplicaSettings.MoveSettings(1, new ReplicationThrottle.Window(11, 1)));
         replicas = new ReplicaManager(

@@ -1,0 +1,79 @@
+package io.regent.broker.config;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+
+/** The keys of Apache Kafka's brokers that cannot matter on a Regent broker, each with the reason. Pure. */
+public final class KeysWithoutEffect {
+    /** @param keys one that ends with {@code *} stands for all that begin alike */
+    record Group(String reason, List<String> keys) {
+        Group(String reason, String... keys) {
+            this(reason, List.of(keys));
+        }
+
+        boolean contains(String key) {
+            return keys.stream()
+                    .anyMatch(each -> each.endsWith("*")
+                            ? key.startsWith(each.substring(0, each.length() - 1))
+                            : key.equals(each));
+        }
+    }
+
+    static final List<Group> GROUPS = List.of(
+            new Group(
+                    "listeners have neither TLS nor SASL, and there is no authorizer",
+                    "ssl.*",
+                    "sasl.*",
+                    "delegation.token.*",
+                    "password.encoder.*",
+                    "connections.max.reauth.ms",
+                    "connection.failed.authentication.delay.ms",
+                    "early.start.listeners"),
+            new Group("ZooKeeper is used without TLS", "zookeeper.ssl.*", "zookeeper.clientCnxnSocket"),
+            new Group("there is no tiered storage", "remote.*", "log.local.retention.*"),
+            new Group(
+                    "only KRaft uses it",
+                    "controller.quorum.*",
+                    "controller.listener.names",
+                    "metadata.*",
+                    "broker.heartbeat.interval.ms",
+                    "broker.session.timeout.ms",
+                    "initial.broker.registration.timeout.ms",
+                    "server.max.startup.time.ms",
+                    "eligible.leader.replicas.enable",
+                    "unclean.leader.election.interval.ms",
+                    "log.dir.failure.timeout.ms",
+                    "max.request.partition.size.limit",
+                    "telemetry.max.bytes",
+                    "zookeeper.metadata.migration.min.batch.size"),
+            new Group(
+                    "groups have the classic protocol only, as on any cluster with ZooKeeper",
+                    "group.consumer.*",
+                    "group.share.*",
+                    "group.coordinator.rebalance.protocols",
+                    "group.coordinator.new.enable",
+                    "group.coordinator.append.linger.ms"),
+            new Group(
+                    "a request that has stopped waiting is removed at once",
+                    "fetch.purgatory.purge.interval.requests",
+                    "producer.purgatory.purge.interval.requests",
+                    "delete.records.purgatory.purge.interval.requests"),
+            new Group("records are stored in the newest format", "log.message.format.version"),
+            new Group("it is for the tests of Apache Kafka's developers", "unstable.*"));
+
+    private KeysWithoutEffect() {}
+
+    /** Why the key has no effect; empty if it has one. */
+    public static Optional<String> reason(String key) {
+        String base = ListenerKey.baseOf(key);
+        return GROUPS.stream()
+                .filter(group -> group.contains(base))
+                .map(Group::reason)
+                .findFirst()
+                .or(() -> ListenerKey.parse(key)
+                        .filter(own ->
+                                !own.isLimit() && !base.equals(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG))
+                        .map(own -> "it cannot be set for a single listener"));
+    }
+}

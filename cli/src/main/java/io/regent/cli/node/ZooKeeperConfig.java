@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 
 /**
@@ -18,9 +19,13 @@ import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
  * <p>Parsed once, by the thread that runs the server.
  */
 public final class ZooKeeperConfig extends QuorumPeerConfig {
+    private static final List<String> DIRECTORIES = List.of("dataDir", "dataLogDir");
     private static final String ADMIN_SERVER = "admin.enableServer";
     /** The directory that a server creates in its dataDir. */
     private static final String SNAPSHOTS = "version-2";
+
+    /** That of UTF-8, read as ISO 8859-1. */
+    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final Optional<Path> file;
     private final Map<String, String> overrides;
@@ -42,7 +47,7 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
     }
 
     /** @throws CommandFailure naming the error */
-    void parse() {
+    public void parse() {
         try {
             if (file.isPresent()) {
                 parse(file.get().toAbsolutePath().toString());
@@ -61,11 +66,19 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
     @Override
     public void parseProperties(Properties properties) throws IOException, ConfigException {
         properties.putIfAbsent(ADMIN_SERVER, "false");
-        for (String key : List.of("dataDir", "dataLogDir")) {
-            properties.computeIfPresent(key, (same, dir) -> inUse(dir.toString()));
+        for (String key : DIRECTORIES) {
+            properties.computeIfPresent(key, (same, dir) -> inUse(dir.toString().trim()));
         }
         overrides.forEach(properties::setProperty);
         read = properties;
+        for (String key : DIRECTORIES) {
+            // ZooKeeper's parser fails on these without naming the key.
+            if (properties.containsKey(key)
+                    && new File(properties.getProperty(key).trim()).getPath().matches("[^/]?")) {
+                throw new ConfigException(
+                        key + " is empty or too short: name an absolute path, or one that begins with ./");
+            }
+        }
         super.parseProperties(properties);
     }
 
@@ -80,6 +93,10 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
 
     private String reason(Exception e) {
         String message = ZooKeeperNode.messageOf(e);
+        if (read.stringPropertyNames().stream()
+                .anyMatch(key -> key.contains("\0") || key.startsWith(BYTE_ORDER_MARK))) {
+            return message + " (the file is in UTF-16 or has a byte order mark; save it as ASCII or ISO 8859-1)";
+        }
         return isAboutANumber(e) ? keyThatIsNoNumber(message) : message;
     }
 

@@ -30,11 +30,13 @@ final class ChangeLimits {
     /** @throws ConfigException naming the key */
     static void check(AbstractConfig now, AbstractConfig next) {
         THREADS.forEach(key -> checkThreads(key, now.getInt(key), next.getInt(key)));
+        String rate = SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG;
+        checkLimit(rate, rate, now, next);
         next.originals()
                 .keySet()
                 .forEach(key -> ListenerKey.parse(key)
                         .filter(ListenerKey::isLimit)
-                        .ifPresent(own -> checkListener(key, own.base(), now, next)));
+                        .ifPresent(own -> checkLimit(key, own.base(), now, next)));
         checkLocalRetention(RemoteLogManagerConfig.LOG_LOCAL_RETENTION_MS_PROP, now, next, retentionMs(next));
         checkLocalRetention(
                 RemoteLogManagerConfig.LOG_LOCAL_RETENTION_BYTES_PROP,
@@ -43,10 +45,10 @@ final class ChangeLimits {
                 next.getLong(ServerLogConfigs.LOG_RETENTION_BYTES_CONFIG));
     }
 
-    private static void checkListener(String key, String base, AbstractConfig now, AbstractConfig next) {
+    private static void checkLimit(String key, String base, AbstractConfig now, AbstractConfig next) {
         Object before = now.originals().getOrDefault(key, now.getInt(base));
         Object after = next.originals().get(key);
-        if (after.equals(before)) {
+        if (after == null || after.equals(before)) {
             return;
         }
         if (THREADS.contains(base)) {

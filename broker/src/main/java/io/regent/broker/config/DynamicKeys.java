@@ -142,7 +142,7 @@ public final class DynamicKeys {
             return Optional.of(
                     "Cannot update these configs at default cluster level, broker id must be specified: " + key);
         }
-        if (!isDynamic(key) && !SslConfigs.RECONFIGURABLE_CONFIGS.contains(ListenerKey.baseOf(key))) {
+        if (!SECURITY.matcher(ListenerKey.baseOf(key)).matches()) {
             return Optional.of(key + " cannot be changed while a Regent broker runs");
         }
         return isSensitive(key)

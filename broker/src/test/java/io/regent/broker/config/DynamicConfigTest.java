@@ -94,7 +94,7 @@ class DynamicConfigTest {
         refused(Map.of("log.dirs", "/x"), true, "Cannot update these configs dynamically: log.dirs");
         refused(Map.of("listeners", "PLAINTEXT://:1"), false, "broker id must be specified: listeners");
         refused(Map.of("listeners", "PLAINTEXT://:1"), true, "listeners cannot be changed while");
-        refused(Map.of("listener.name.external.ssl.client.auth", "none"), true, "cannot be changed while");
+        refused(Map.of("listener.name.external.num.io.threads", "8"), true, "cannot be changed while");
         refused(Map.of("listener.name.external.ssl.key.password", "x"), true, "ssl.key.password is a password");
     }
 
@@ -113,6 +113,7 @@ class DynamicConfigTest {
 
     @Test
     void anInvalidValueIsNamedInTheError() {
+        refused(Map.of("max.connection.creation.rate", "0"), false, "max.connection.creation.rate");
         refused(Map.of("num.io.threads", "abc"), true, "num.io.threads");
         refused(Map.of("log.segment.bytes", "1"), false, "log.segment.bytes");
         refused(Map.of("leader.replication.throttled.rate", "-1"), true, "leader.replication.throttled.rate");

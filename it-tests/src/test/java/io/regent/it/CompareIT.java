@@ -26,9 +26,7 @@ class CompareIT {
         Path json = directory.resolve("figures.json");
         Path html = directory.resolve("report.html");
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
-        String[] arguments = Stream.concat(
-                        Stream.of("compare", "--drills=controller-killed", "--json=" + json, "--html=" + html),
-                        Stream.of(options))
+        String[] arguments = Stream.concat(Stream.of("compare", "--json=" + json, "--html=" + html), Stream.of(options))
                 .toArray(String[]::new);
         NodeArguments.use();
 
@@ -61,6 +59,7 @@ class CompareIT {
         try (ItCluster own = ItCluster.start(1, Map.of())) {
             JsonNode systems = compare(
                     "--only=regent",
+                    "--drills=controller-killed",
                     "--against=" + own.bootstrap(),
                     "--zookeeper=" + own.local().zooKeeperConnect());
 
@@ -77,10 +76,19 @@ class CompareIT {
     void bothModesOfKafkaShowWhereTheyWriteTheirEpochs() throws Exception {
         Path kafka = PeerProcess.libraries("kafka-3.9");
 
-        JsonNode systems = compare("--only=zookeeper,kraft", "--kafka-home=" + kafka, "--kraft-home=" + kafka);
+        JsonNode systems = compare(
+                "--only=zookeeper,kraft",
+                "--drills=controller-killed,hang",
+                "--kafka-home=" + kafka,
+                "--kraft-home=" + kafka);
 
         assertThat(systems).hasSize(2).allSatisfy(CompareIT::wentThroughAFailover);
         assertThat(systems.at("/0/metadata/1/store").asText()).isEqualTo("ZooKeeper");
         assertThat(systems.at("/1/metadata/1/voters").findValuesAsText("id")).containsExactly("1", "2", "3");
+        // Only the next leader of the quorum can move partitions: a drill that sees it later has waited for the hung
+        // one itself.
+        assertThat(systems.at("/1/drills/hang/electedMs").asLong())
+                .isPositive()
+                .isLessThan(systems.at("/1/drills/hang/waitedMs").asLong());
     }
 }

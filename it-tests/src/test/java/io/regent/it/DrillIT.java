@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -109,5 +110,33 @@ class DrillIT {
         String report = PeerProcess.regent(environment, arguments.toArray(String[]::new));
         assertThat(report).contains("Nothing acknowledged was lost.");
         assertThat(report).containsPattern("duplicated\\s+0");
+    }
+
+    @Tag("long")
+    @Test
+    void aDrillThatIsInterruptedLeavesNoTopicInTheUsersCluster() throws Exception {
+        try (ItCluster own = ItCluster.start(1, Map.of())) {
+            List<String> command = RegentJvm.command(
+                    List.of("-Xmx512m"),
+                    "drill",
+                    "--bootstrap=" + own.bootstrap(),
+                    "--kill-command=false",
+                    "--replication-factor=1",
+                    "--min-insync-replicas=1",
+                    "--transactions",
+                    "--pause=600");
+            Process drill =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            try (BufferedReader output = drill.inputReader()) {
+                assertThat(output.lines().anyMatch(line -> line.startsWith("Transactions")))
+                        .isTrue();
+                drill.destroy();
+                assertThat(drill.onExit()).succeedsWithin(ItCluster.TIMEOUT);
+            } finally {
+                drill.destroyForcibly();
+            }
+            await().atMost(ItCluster.TIMEOUT)
+                    .until(() -> own.admin().listTopics().names().get(), Set::isEmpty);
+        }
     }
 }

@@ -26,15 +26,18 @@ final class ClusterObserver implements AutoCloseable {
     private static final int TIMEOUT_MS = 1_000;
 
     private final String topic;
+    private final QuorumObserver quorum;
     private final Map<String, BrokerAddress> candidates = new HashMap<>();
     private BrokerAddress current;
     private BrokerProbe probe;
 
     /**
      * @param bootstrap host:port, several separated by commas
+     * @param voters the controller listeners of a KRaft quorum, if they are known
      * @param topic the topic to observe
      */
-    ClusterObserver(String bootstrap, String topic) {
+    ClusterObserver(String bootstrap, List<BrokerAddress> voters, String topic) {
+        this.quorum = new QuorumObserver(voters);
         this.topic = topic;
         for (String address : bootstrap.split(",", -1)) {
             BrokerAddress endpoint = BrokerAddress.parse("--bootstrap", address.strip());
@@ -49,7 +52,7 @@ final class ClusterObserver implements AutoCloseable {
 
     /** The current metadata of any broker but this one; empty when none of them answers. */
     Optional<BrokerView> observeWithout(BrokerAddress victim) {
-        return firstResponse(endpoint -> !endpoint.address().equals(victim.address()));
+        return firstResponse(endpoint -> !endpoint.address().equals(victim.address()) && endpoint.id() != victim.id());
     }
 
     private Optional<BrokerView> firstResponse(Predicate<BrokerAddress> mayBeAsked) {
@@ -65,7 +68,7 @@ final class ClusterObserver implements AutoCloseable {
                 .forEach(order::add);
         for (BrokerAddress endpoint : order) {
             try {
-                return Optional.of(observe(endpoint));
+                return Optional.of(observe(endpoint, mayBeAsked));
             } catch (IOException e) {
                 disconnect();
             }
@@ -73,14 +76,14 @@ final class ClusterObserver implements AutoCloseable {
         return Optional.empty();
     }
 
-    private BrokerView observe(BrokerAddress endpoint) throws IOException {
+    private BrokerView observe(BrokerAddress endpoint, Predicate<BrokerAddress> mayBeAsked) throws IOException {
         if (probe == null || !endpoint.equals(current)) {
             disconnect();
             probe = BrokerProbe.connect(endpoint.host(), endpoint.port(), TIMEOUT_MS);
             current = endpoint;
         }
         MetadataResponse metadata = probe.metadata(List.of(topic));
-        ActiveController controller = probe.controller();
+        ActiveController controller = quorum.knowsVoters() ? quorum.leader(mayBeAsked) : probe.controller();
         Map<Integer, BrokerAddress> live = new HashMap<>();
         for (Node node : metadata.brokers()) {
             BrokerAddress known = new BrokerAddress(node.id(), node.host(), node.port());
@@ -127,6 +130,7 @@ final class ClusterObserver implements AutoCloseable {
 
     @Override
     public void close() {
+        quorum.close();
         disconnect();
     }
 }

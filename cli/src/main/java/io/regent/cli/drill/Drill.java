@@ -81,7 +81,7 @@ public final class Drill {
                 + workload.replicationFactor() + " replicas, min.insync.replicas " + workload.minInsyncReplicas()
                 + "; " + workload.recordsPerSecond() + " records/s with acks=all, idempotent");
         WriteLedger ledger = new WriteLedger(workload.partitions());
-        try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), workload.topic());
+        try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), cluster.voters(), workload.topic());
                 ControllerWatch watch =
                         cluster.zooKeeper().map(ControllerWatch::new).orElse(null);
                 LoadGenerator load = new LoadGenerator(kafka.producer(), workload, ledger);
@@ -119,7 +119,7 @@ public final class Drill {
     }
 
     private void requireReachable() {
-        try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), workload.topic())) {
+        try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), cluster.voters(), workload.topic())) {
             if (observer.observe().isEmpty()) {
                 throw new CommandFailure("no broker at " + cluster.bootstrap() + " answers");
             }

@@ -90,7 +90,7 @@ public final class DrillHtml {
         }
         boolean medians = result.rounds().size() > result.judgements().size();
         return tag(
-                "div",
+                "div.expectations",
                 HtmlTable.columns(rows),
                 medians ? tag("p.key", "Of several rounds of one kind the median counts.") : "");
     }

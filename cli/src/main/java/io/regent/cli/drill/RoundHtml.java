@@ -74,11 +74,7 @@ public final class RoundHtml {
     }
 
     private static String name(Stage stage) {
-        return switch (stage) {
-            case CONTROLLER_GONE -> "znode gone";
-            case RECOVERED -> "all take writes";
-            default -> stage.label();
-        };
+        return stage == Stage.CONTROLLER_GONE ? "znode gone" : stage.label();
     }
 
     private static String note(RoundResult round) {

@@ -106,7 +106,7 @@ public final class BrokerProbe implements AutoCloseable {
         return response.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null;
     }
 
-    /** What DescribeQuorum says in KRaft mode; empty while the quorum has no leader. */
+    /** What DescribeQuorum says in KRaft mode; empty while the quorum has no leader, and from a voter that is not the leader. */
     public Optional<DescribeQuorumResponseData.PartitionData> quorum() throws IOException {
         DescribeQuorumRequestData request =
                 DescribeQuorumRequest.singletonRequest(new org.apache.kafka.common.TopicPartition(QUORUM_TOPIC, 0));
@@ -119,7 +119,9 @@ public final class BrokerProbe implements AutoCloseable {
             return Optional.empty();
         }
         var partition = response.data().topics().get(0).partitions().get(0);
-        return partition.leaderId() < 0 ? Optional.empty() : Optional.of(partition);
+        return partition.errorCode() != Errors.NONE.code() || partition.leaderId() < 0
+                ? Optional.empty()
+                : Optional.of(partition);
     }
 
     /** Sends a request and waits for its response. */

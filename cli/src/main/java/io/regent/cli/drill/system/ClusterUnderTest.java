@@ -1,6 +1,7 @@
 package io.regent.cli.drill.system;
 
 import io.regent.cli.common.CommandFailure;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,11 @@ public interface ClusterUnderTest extends AutoCloseable {
 
     /** The connect string of its ZooKeeper, if there is one that the drill can read. */
     Optional<String> zooKeeper();
+
+    /** The controller listeners of its KRaft quorum, if it has one that the drill can reach. */
+    default List<BrokerAddress> voters() {
+        return List.of();
+    }
 
     /**
      * Kills a broker's process without a controlled shutdown. Returns a description for the timeline.

@@ -15,6 +15,7 @@ import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.ProcessMemory;
 import io.regent.cli.node.Signal;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ public final class OwnCluster implements ClusterUnderTest {
     private final Optional<Network> network;
     private final LocalNodes nodes;
     private final FailedDisks failedDisks = new FailedDisks();
+    private final List<BrokerAddress> voters = new ArrayList<>();
     private long startMs;
 
     private OwnCluster(
@@ -93,6 +95,7 @@ public final class OwnCluster implements ClusterUnderTest {
         SortedMap<Integer, Integer> controllerPorts = byId(free.subList(brokers, 2 * brokers));
         return make(launcher, state, shape, controllerPorts).started(own -> {
             own.cluster.writeQuorumProperties(controllerPorts, id -> own.settings(id, shape));
+            controllerPorts.forEach((id, port) -> own.voters.add(new BrokerAddress(id, "127.0.0.1", port)));
             String clusterId = Uuid.randomUuid().toString();
             for (NodeName node : own.cluster.brokers()) {
                 own.prepareNode(node, launcher.formatCommand(own.cluster.files().properties(node), clusterId));
@@ -195,6 +198,11 @@ public final class OwnCluster implements ClusterUnderTest {
         }
         // The brokers' own connect string leads over links that may be cut.
         return Optional.of(network.isPresent() ? cluster.state().zooKeeperConnect() : cluster.zooKeeperConnect());
+    }
+
+    @Override
+    public List<BrokerAddress> voters() {
+        return List.copyOf(voters);
     }
 
     @Override

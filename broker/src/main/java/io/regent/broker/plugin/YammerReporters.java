@@ -34,7 +34,7 @@ public final class YammerReporters implements AutoCloseable {
                 start(Utils.newInstance(name, Object.class), config, clusterId);
             } catch (ReflectiveOperationException | JMException | RuntimeException | LinkageError e) {
                 LOG.warn(
-                        "{}; the broker does without it. CLASSPATH needs its jar, kafka_2.13 and Scala's libraries",
+                        "{}; the broker does without it. CLASSPATH needs its jar and those of Apache Kafka 3.9",
                         PluginClasses.failure(KEY, name, e));
             }
         }

@@ -1,6 +1,7 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.Home;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +31,15 @@ public final class RegentJvm {
      * @param arguments as for {@code bin/regent}
      */
     public static List<String> command(List<String> jvm, String... arguments) {
+        return commandWith(null, jvm, arguments);
+    }
+
+    /** @param plugins a class path that comes after Regent's, so that the archive still fits; null or empty for none */
+    static List<String> commandWith(String plugins, List<String> jvm, String... arguments) {
+        String own = System.getProperty(CLASS_PATH, System.getProperty("java.class.path"));
         List<String> command = new ArrayList<>();
         command.add(currentJava());
-        command.addAll(List.of("-cp", System.getProperty(CLASS_PATH, System.getProperty("java.class.path"))));
+        command.addAll(List.of("-cp", plugins == null || plugins.isEmpty() ? own : own + File.pathSeparator + plugins));
         command.addAll(words(System.getProperty(OPTIONS)));
         ClassArchive.current()
                 .filter(ClassArchive::exists)

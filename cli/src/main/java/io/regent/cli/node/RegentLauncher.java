@@ -56,7 +56,7 @@ public final class RegentLauncher implements NodeLauncher {
         List<String> options = new ArrayList<>(jvm);
         options.addAll(RegentJvm.words(System.getenv("REGENT_JVM_OPTS")));
         options.add("-Dregent.log.dir=" + file.resolveSibling("logs"));
-        return RegentJvm.command(options, subcommand, file.toString());
+        return RegentJvm.commandWith(System.getenv("CLASSPATH"), options, subcommand, file.toString());
     }
 
     private static List<String> fromEnvironment() {

@@ -3,6 +3,8 @@ package io.regent.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.network.TestClient;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,8 +12,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import javax.management.ObjectName;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,5 +83,42 @@ class SeveralListenersTest {
                 .map(each -> each.substring(prefix.length()))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void theLimitOfOneListenerIsRaisedWhileTheBrokerRuns(@TempDir Path logs) throws Exception {
+        String key = "listener.name.outer.max.connections";
+        try (TestCluster alone = new TestCluster(logs)) {
+            BrokerServer broker = alone.start(
+                    1,
+                    Map.of(
+                            "listeners",
+                            "PLAINTEXT://127.0.0.1:0,OUTER://127.0.0.1:0",
+                            "listener.security.protocol.map",
+                            "PLAINTEXT:PLAINTEXT,OUTER:PLAINTEXT",
+                            key,
+                            "1"));
+            int port = Utils.getPort(broker.listeners().get(1));
+            try (Admin admin = TestCluster.admin(broker);
+                    TestClient first = new TestClient(port);
+                    TestClient second = new TestClient(port)) {
+                first.call(new ApiVersionsRequest.Builder().build(), 1);
+                await().untilAsserted(() -> assertThat(ManagementFactory.getPlatformMBeanServer()
+                                .getAttribute(
+                                        new ObjectName(
+                                                "kafka.server:type=socket-server-metrics,listener=OUTER,networkProcessor=0"),
+                                        "connection-count"))
+                        .isEqualTo(1.0));
+
+                admin.incrementalAlterConfigs(Map.of(
+                                new ConfigResource(ConfigResource.Type.BROKER, "1"),
+                                List.of(new AlterConfigOp(new ConfigEntry(key, "2"), AlterConfigOp.OpType.SET))))
+                        .all()
+                        .get();
+
+                assertThat(second.call(new ApiVersionsRequest.Builder().build(), 1))
+                        .isNotNull();
+            }
+        }
     }
 }

@@ -32,6 +32,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     /** A read costs the same for one byte as for thousands, so the kernel collects those of a trickling frame this long. */
     private static final int TRICKLE_PAUSE_MS = 250;
 
+    /** A client whose unfinished request is dropped would send it again at once. A third of clients' request timeout. */
+    private static final int HOLD_DROPPED_MS = 10_000;
+
+    private final long openedNs = System.nanoTime();
     private final RequestDecoder decoder;
     private final Dispatchers dispatchers;
     private final RequestMetrics metrics;
@@ -234,6 +238,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     @Override
+    public long openedNs() {
+        return openedNs;
+    }
+
+    @Override
     public boolean isOfBroker() {
         return traffic == TrafficClass.BROKERS;
     }
@@ -376,7 +385,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         laterOnEventLoop(() -> {
             if (!closing) {
                 LOG.warn("Closing connection {}: {}", decoder.connectionId(), reason);
-                close();
+                // Only closing frees what waits to be sent.
+                int holdMs = exchanges.isEmpty() && !isOfBroker() ? HOLD_DROPPED_MS : 0;
+                releaseBuffers();
+                context.channel().config().setAutoRead(false);
+                context.executor().schedule(this::close, holdMs, TimeUnit.MILLISECONDS);
             }
         });
     }

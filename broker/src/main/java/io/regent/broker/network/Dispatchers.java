@@ -19,10 +19,10 @@ final class Dispatchers implements AutoCloseable {
                 ? settings.queuedMaxRequestBytes()
                 : Runtime.getRuntime().maxMemory() / REQUESTS_SHARE_OF_HEAP;
         int requests = settings.queuedMaxRequests();
-        clients = new RequestDispatcher("request-handler", handler, requests, new RequestMemory(bytes));
+        clients = new RequestDispatcher(TrafficClass.CLIENTS, handler, requests, new RequestMemory(bytes));
         // These two carry no records, and need less.
-        brokers = new RequestDispatcher("request-handler-brokers", handler, requests, new RequestMemory(bytes / 2));
-        bulk = new RequestDispatcher("request-handler-bulk", handler, requests, new RequestMemory(bytes / 2));
+        brokers = new RequestDispatcher(TrafficClass.BROKERS, handler, requests, new RequestMemory(bytes / 2));
+        bulk = new RequestDispatcher(TrafficClass.BULK, handler, requests, new RequestMemory(bytes / 2));
         resize(settings.numIoThreads());
     }
 

@@ -176,7 +176,7 @@ final class Exchange implements Request.Responder {
     }
 
     /** How long handler threads have been busy with the request so far. */
-    private long handledNanos() {
+    long handledNanos() {
         long began = handlingStartedNs;
         return handledNs + (began == 0 ? 0 : System.nanoTime() - began);
     }

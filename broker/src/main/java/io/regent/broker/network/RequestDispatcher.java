@@ -1,6 +1,7 @@
 package io.regent.broker.network;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -9,6 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,7 @@ final class RequestDispatcher {
     private static final long IDLE_THREAD_SECONDS = 60;
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
+    private final TrafficClass traffic;
     private final RequestHandler handler;
     private final RequestMemory memory;
     private final int maxQueued;
@@ -32,7 +35,8 @@ final class RequestDispatcher {
     private final LongAdder busyNanos = new LongAdder();
     private final Queue<Connection> parked = new ConcurrentLinkedQueue<>();
 
-    RequestDispatcher(String name, RequestHandler handler, int maxQueued, RequestMemory memory) {
+    RequestDispatcher(TrafficClass traffic, RequestHandler handler, int maxQueued, RequestMemory memory) {
+        this.traffic = traffic;
         this.memory = memory;
         this.handler = handler;
         this.maxQueued = maxQueued;
@@ -42,7 +46,7 @@ final class RequestDispatcher {
                 IDLE_THREAD_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory(name, true));
+                new DefaultThreadFactory("request-handler-" + traffic.name().toLowerCase(Locale.ROOT), true));
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -101,6 +105,7 @@ final class RequestDispatcher {
         queued.decrementAndGet();
         resumeOne();
         run(exchange, () -> handle(exchange));
+        LockSupport.parkNanos(traffic.pauseNs(exchange.handledNanos(), queued.get()));
     }
 
     /** A request whose handler left a rest counts as being handled until that has returned. */

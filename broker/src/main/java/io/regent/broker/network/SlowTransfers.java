@@ -1,22 +1,28 @@
 package io.regent.broker.network;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Limits the memory that all connections together hold for requests that have arrived in part, and for responses that their peers
  * have not read. Slow or hostile clients could otherwise fill the heap.
  *
- * <p>Any event loop may call it. Over the limit, the connections whose transfers began first are closed, those of brokers last.
- * The transfers of a healthy client are young, however large they are.
+ * <p>Any event loop may call it. Over the limit, connections are dropped, those of brokers last.
  */
 final class SlowTransfers {
     /** The connection that a transfer belongs to. Called from any event loop; it must not block. */
     interface Holder {
         boolean isOfBroker();
 
-        /** Closes the connection, later. */
+        long openedNs();
+
+        /** Frees its memory and closes the connection, later. */
         void drop(String reason);
     }
 
@@ -27,6 +33,9 @@ final class SlowTransfers {
     /** Oldest first. */
     private final Map<Holder, Long> holders = new LinkedHashMap<>();
 
+    /** These are about to free their memory; nobody else is dropped for it. */
+    private final Set<Holder> leaving = new HashSet<>();
+
     private long totalBytes;
 
     SlowTransfers(long limitBytes) {
@@ -35,20 +44,43 @@ final class SlowTransfers {
 
     /** Sets what a connection holds. Its transfer begins with the first call. */
     synchronized void hold(Holder holder, long bytes) {
+        if (leaving.contains(holder)) {
+            return;
+        }
         totalBytes += bytes - Objects.requireNonNullElse(holders.put(holder, bytes), 0L);
         while (totalBytes > limitBytes) {
-            Holder oldest = holders.keySet().stream()
-                    .filter(one -> !one.isOfBroker())
-                    .findFirst()
-                    .orElseGet(() -> holders.keySet().iterator().next());
-            oldest.drop("unfinished requests and unread responses take more than " + limitBytes + " bytes, and its "
-                    + holders.get(oldest) + " bytes are the oldest");
-            release(oldest);
+            Holder dropped = nextToDrop();
+            dropped.drop("unfinished requests and unread responses take more than " + limitBytes + " bytes, and its "
+                    + holders.get(dropped) + " bytes are among the oldest");
+            release(dropped);
+            leaving.add(dropped);
         }
+    }
+
+    /**
+     * The newest connection among the oldest transfers that fill half of the limit. A healthy client's transfer is young, however large
+     * it is. Where all are equally slow, the older connections finish theirs, and not those that were dropped and came again.
+     */
+    private Holder nextToDrop() {
+        List<Holder> oldest = new ArrayList<>();
+        long bytes = 0;
+        for (Map.Entry<Holder, Long> transfer : holders.entrySet()) {
+            if (!transfer.getKey().isOfBroker()) {
+                bytes += transfer.getValue();
+                if (bytes > limitBytes / 2 && !oldest.isEmpty()) {
+                    break;
+                }
+                oldest.add(transfer.getKey());
+            }
+        }
+        return oldest.stream()
+                .max(Comparator.comparingLong(Holder::openedNs))
+                .orElseGet(() -> holders.keySet().iterator().next());
     }
 
     /** The connection's transfer has ended. */
     synchronized void release(Holder holder) {
+        leaving.remove(holder);
         totalBytes -= Objects.requireNonNullElse(holders.remove(holder), 0L);
     }
 

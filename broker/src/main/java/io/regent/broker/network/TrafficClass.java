@@ -19,6 +19,18 @@ enum TrafficClass {
     /** Requests that have arrived at once: twice what clients usually have in flight. */
     static final int BULK_FROM_SENT_AHEAD = 10;
 
+    /** So many connections with a bulk request at one moment are a flood. */
+    private static final int FLOOD_FROM_QUEUED = 200;
+
+    /** A flood gets a tenth of a thread's time. */
+    private static final int PAUSE_PER_WORK = 9;
+
+    /** A cheap request costs the event loops more than its handler. */
+    private static final long MIN_PAUSE_NS = 1_000_000;
+
+    /** A request that waited for a disk has used no processor. */
+    private static final long MAX_PAUSE_NS = 100_000_000;
+
     /** The client ids of Kafka's and Regent's followers, and of Regent's other connections between nodes. */
     private static final Pattern BROKER_CLIENT_ID = Pattern.compile("broker-\\d+-.*|regent-heartbeat");
 
@@ -33,6 +45,13 @@ enum TrafficClass {
         boolean costly =
                 frameBytes >= BULK_FROM_BYTES || (sentAhead >= BULK_FROM_SENT_AHEAD && key != ApiKeys.OFFSET_COMMIT);
         return costly && key != ApiKeys.PRODUCE ? BULK : CLIENTS;
+    }
+
+    /** How long a thread pauses after a request, so that a flood leaves processors and the garbage collector to the others. */
+    long pauseNs(long handledNs, int queued) {
+        return this == BULK && queued >= FLOOD_FROM_QUEUED
+                ? Math.clamp(handledNs * PAUSE_PER_WORK, MIN_PAUSE_NS, MAX_PAUSE_NS)
+                : 0;
     }
 
     /** Whoever reaches the inter-broker listener is believed, as with the controller's requests themselves. */

@@ -22,8 +22,16 @@ class SlowTransfersTest {
     private final SlowTransfers transfers = new SlowTransfers(10L * MB);
     private final List<String> dropped = new ArrayList<>();
 
+    private long opened;
+
     private SlowTransfers.Holder peer(String name) {
+        long openedNs = opened++;
         return new SlowTransfers.Holder() {
+            @Override
+            public long openedNs() {
+                return openedNs;
+            }
+
             @Override
             public boolean isOfBroker() {
                 return name.equals("controller");
@@ -37,12 +45,12 @@ class SlowTransfersTest {
     }
 
     @Test
-    void theOldestOfClientsMakeRoomForALargerOne() {
+    void oldTransfersOfNewConnectionsMakeRoomForALargerOne() {
         List.of("controller", "first", "second", "third").forEach(name -> transfers.hold(peer(name), 2 * MB));
 
         transfers.hold(peer("healthy"), 5 * MB);
 
-        assertThat(dropped).containsExactly("first", "second");
+        assertThat(dropped).containsExactly("second", "third");
         assertThat(transfers.totalBytes()).isEqualTo(9L * MB);
     }
 
@@ -56,6 +64,7 @@ class SlowTransfersTest {
         transfers.hold(busy, 6 * MB);
 
         transfers.hold(slow, 5 * MB);
+        transfers.hold(slow, 6 * MB);
         transfers.release(slow);
 
         assertThat(dropped).containsExactly("slow");

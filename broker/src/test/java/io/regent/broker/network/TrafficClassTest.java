@@ -37,6 +37,13 @@ class TrafficClassTest {
     }
 
     @Test
+    void onlyAFloodOfBulkRequestsIsSlowedDown() {
+        assertThat(TrafficClass.BULK.pauseNs(1_000_000, 500)).isEqualTo(9_000_000);
+        assertThat(TrafficClass.BULK.pauseNs(1_000_000, 50)).isZero();
+        assertThat(TrafficClass.CLIENTS.pauseNs(1_000_000, 500)).isZero();
+    }
+
+    @Test
     void producersAndAsynchronousCommitsAreNoBulk() {
         assertThat(TrafficClass.of(ApiKeys.OFFSET_COMMIT, false, 100, 100)).isEqualTo(TrafficClass.CLIENTS);
         assertThat(TrafficClass.of(ApiKeys.PRODUCE, false, 1 << 24, 100)).isEqualTo(TrafficClass.CLIENTS);

@@ -6,10 +6,12 @@ import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -68,7 +70,9 @@ class ExactlyOnceIT {
                 RunningPeer second = streams("second", peer, "process-complex")) {
             awaitCommit(STREAMS_GROUP);
             for (int broker = 1; broker <= 3; broker++) {
-                killAndReturn(broker, STREAMS_GROUP);
+                cluster.kill(broker);
+                awaitCommit(STREAMS_GROUP);
+                restore();
                 (broker == 2 ? second : first).killAndStartAgain();
                 awaitCommit(STREAMS_GROUP);
             }
@@ -110,7 +114,7 @@ class ExactlyOnceIT {
         write(parts.getFirst());
         String options = "--broker-list " + cluster.bootstrap()
                 + " --input-topic input --input-partition 0 --output-topic output"
-                + " --transactional-id copier --consumer-group copier --transaction-size 100"
+                + " --transactional-id copier --consumer-group copier --transaction-size 250"
                 + " --enable-random-aborts --group-mode --use-group-metadata";
         for (int broker = 1; broker <= 3; broker++) {
             write(parts.get(broker));
@@ -120,8 +124,9 @@ class ExactlyOnceIT {
                     "org.apache.kafka.tools.TransactionalMessageCopier",
                     options.split(" "))) {
                 awaitCommit("copier");
-                killAndReturn(broker, "copier");
+                cluster.kill(broker);
                 assertThat(copier.awaitEnd()).isZero();
+                restore();
             }
         }
         assertThat(CommittedRecords.of(cluster.bootstrap(), "output")).isEqualTo(input);
@@ -139,10 +144,7 @@ class ExactlyOnceIT {
         }
     }
 
-    /** The group has to go on without the broker. Each coordinator and each leader dies with one of the three. */
-    private void killAndReturn(int broker, String group) throws Exception {
-        cluster.kill(broker);
-        awaitCommit(group);
+    private void restore() throws Exception {
         cluster.restore();
         for (String topic : admin.listTopics(new ListTopicsOptions().listInternal(true))
                 .names()
@@ -151,18 +153,25 @@ class ExactlyOnceIT {
         }
     }
 
-    private void awaitCommit(String group) throws Exception {
-        long before = committed(group);
-        await("a commit of " + group).until(() -> committed(group) > before);
+    private void awaitCommit(String group) {
+        long before =
+                await("the offsets of " + group).ignoreExceptions().until(() -> committed(group), sum -> sum >= 0);
+        await("a commit of " + group).ignoreExceptions().until(() -> committed(group) > before);
     }
 
+    /** Gives up soon: a client that has found a coordinator just before its death does not look for another. */
     private long committed(String group) throws Exception {
-        return admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().values().stream()
+        return admin
+                .listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().timeoutMs(2_000))
+                .partitionsToOffsetAndMetadata()
+                .get()
+                .values()
+                .stream()
                 .mapToLong(OffsetAndMetadata::offset)
                 .sum();
     }
 
     private static ConditionFactory await(String what) {
-        return Awaitility.await(what).atMost(ItCluster.TIMEOUT.multipliedBy(3));
+        return Awaitility.await(what).pollInterval(Duration.ofMillis(250)).atMost(ItCluster.TIMEOUT.multipliedBy(3));
     }
 }

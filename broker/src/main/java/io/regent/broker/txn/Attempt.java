@@ -18,6 +18,7 @@ final class Attempt {
     private TransactionRequest request;
     private boolean answered;
     private boolean waited;
+    private boolean written;
 
     Attempt(String id, TransactionRequest request, Consumer<Outcome> reply) {
         this.id = id;
@@ -51,6 +52,17 @@ final class Attempt {
 
     void refuse(Errors error) {
         answer(Outcome.refused(error));
+    }
+
+    void beginsToBeWritten() {
+        written = true;
+    }
+
+    /** Makes the client ask again, unless the request is taking effect: it would then take effect twice. */
+    void endWait() {
+        if (!written) {
+            refuse(Errors.CONCURRENT_TRANSACTIONS);
+        }
     }
 
     /** Whether it begins to wait now, for the first time. */

@@ -227,7 +227,7 @@ final class Coordinator {
     private void await(Attempt attempt, TransactionalId id) {
         id.await(attempt);
         if (attempt.beginsToWait()) {
-            turns.after(PATIENCE_MS, () -> attempt.refuse(Errors.CONCURRENT_TRANSACTIONS));
+            turns.after(PATIENCE_MS, attempt::endWait);
         }
     }
 
@@ -235,6 +235,7 @@ final class Coordinator {
         TransactionalId id = partition.findOrAdd(attempt.id());
         requireValid(id, next);
         id.beginWrite();
+        attempt.beginsToBeWritten();
         long nowMs = turns.nowMs();
         if (!checksWrites) {
             checksWrites = true;

@@ -162,6 +162,22 @@ class CoordinatorTest {
     }
 
     @Test
+    void aRequestThatHasWaitedIsNotRefusedWhileItIsWritten() {
+        coordinator.leaders.put(ORDERS, 2);
+        coordinator.begin("transfer", ORDERS);
+        CompletableFuture<Attempt.Outcome> successor = coordinator.init("transfer");
+        coordinator.replicate();
+        coordinator.answerMarkers(Errors.NONE);
+        coordinator.replicate();
+
+        coordinator.pass(CoordinatorFixture.PATIENCE_MS);
+        assertThat(successor).isNotDone();
+        coordinator.replicate();
+
+        assertThat(errorOf(successor)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void allThatIsDecidedInATurnIsOneBatch() {
         coordinator.begin("one", ORDERS);
         coordinator.begin("two", ORDERS);

@@ -52,6 +52,7 @@ import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.replica.ReplicaSelector;
+import org.apache.kafka.common.utils.AppInfoParser;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.server.config.QuotaConfigs;
@@ -209,8 +210,11 @@ final class BrokerAssembly {
         brokerId = BrokerIdentity.decide(config, cluster.znodes());
         logs.claim(brokerId, cluster.clusterId());
         registration = registration(AdvertisedEndpoints.of(config, server::boundPort));
-        metrics = new BrokerMetrics(cluster.clusterId(), cluster.connection()::stateName);
+        metrics = new BrokerMetrics(cluster.clusterId(), cluster.connection());
         parts.push("metrics of the broker", metrics);
+        String id = Integer.toString(brokerId);
+        AppInfoParser.registerAppInfo("kafka.server", id, sensors, Time.SYSTEM.milliseconds());
+        parts.push("version and start time", () -> AppInfoParser.unregisterAppInfo("kafka.server", id, sensors));
         nodeRegistration = new NodeRegistration(config, cluster.session(), cluster.znodes());
     }
 

@@ -1,6 +1,6 @@
 package io.regent.broker;
 
-import java.util.function.Supplier;
+import io.regent.controller.zk.client.ZooKeeperSession;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
@@ -16,19 +16,19 @@ import org.apache.kafka.server.metrics.LinuxIoMetricsCollector;
 final class BrokerMetrics implements AutoCloseable {
     private static final String BROKER_STATE = "BrokerState";
     private static final String CLUSTER_ID = "ClusterId";
-    private static final String SESSION_STATE = "SessionState";
+
     private static final String METRIC_COUNT = "yammer-metrics-count";
     private static final String DISK_READS = "linux-disk-read-bytes";
     private static final String DISK_WRITES = "linux-disk-write-bytes";
 
     private final KafkaMetricsGroup server = new KafkaMetricsGroup("kafka.server", "KafkaServer");
-    private final KafkaMetricsGroup session = new KafkaMetricsGroup("kafka.server", "SessionExpireListener");
+    private final ZooKeeperMetrics zooKeeper;
     private volatile BrokerState state = BrokerState.STARTING;
 
-    BrokerMetrics(String clusterId, Supplier<String> sessionState) {
+    BrokerMetrics(String clusterId, ZooKeeperSession session) {
         server.newGauge(BROKER_STATE, () -> state.value());
         server.newGauge(CLUSTER_ID, () -> clusterId);
-        session.newGauge(SESSION_STATE, sessionState);
+        zooKeeper = new ZooKeeperMetrics(session);
         server.newGauge(
                 METRIC_COUNT,
                 () -> KafkaYammerMetrics.defaultRegistry().allMetrics().size());
@@ -54,6 +54,6 @@ final class BrokerMetrics implements AutoCloseable {
         server.removeMetric(METRIC_COUNT);
         server.removeMetric(DISK_READS);
         server.removeMetric(DISK_WRITES);
-        session.removeMetric(SESSION_STATE);
+        zooKeeper.close();
     }
 }

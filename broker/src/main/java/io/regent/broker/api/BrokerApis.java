@@ -15,6 +15,7 @@ import io.regent.broker.api.controller.ControlRequestHandler;
 import io.regent.broker.api.controller.ControlledShutdownHandler;
 import io.regent.broker.api.controller.ControllerWithPolicy;
 import io.regent.broker.api.controller.LocalController;
+import io.regent.broker.api.controller.UpdateFeaturesHandler;
 import io.regent.broker.api.group.FindCoordinatorHandler;
 import io.regent.broker.api.group.GroupAdminHandler;
 import io.regent.broker.api.group.GroupMembershipHandler;
@@ -223,7 +224,8 @@ public final class BrokerApis implements AutoCloseable {
                 .register(
                         ApiKeys.DESCRIBE_PRODUCERS,
                         new DescribeProducersHandler(storage.replicas().partitions()))
-                .register(ApiKeys.DESCRIBE_ACLS, new DescribeAclsHandler());
+                .register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
+        DisabledApis.register(router);
     }
 
     private void registerBrokers(ApiRouter.Builder router) {

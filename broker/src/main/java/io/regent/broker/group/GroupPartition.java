@@ -17,6 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
@@ -35,7 +38,6 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
-import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
@@ -75,7 +77,7 @@ final class GroupPartition {
             GroupPartitions partitions,
             CoordinatorEventProcessor events,
             Timer timer,
-            GroupCoordinatorMetrics groupMetrics,
+            GroupMetrics groupMetrics,
             GroupCoordinatorRuntimeMetrics partitionMetrics) {}
 
     private final TopicPartition id;
@@ -145,6 +147,7 @@ final class GroupPartition {
                 environment.partitions().addListener(id, highWatermarkListener);
                 changeState(CoordinatorState.ACTIVE);
                 groups.onLoaded(MetadataImage.EMPTY);
+                environment.groupMetrics().recount(id, groups.listGroups(List.of(), List.of(), LATEST));
                 updateMetrics();
             }
         });
@@ -319,7 +322,31 @@ final class GroupPartition {
                     .filter(deletion -> !deletions.contains(deletion))
                     .forEach(deletions::add);
             delete(deletions);
+            deletions.stream()
+                    .map(deletion -> ((OffsetCommitKey) deletion.key().message()).group())
+                    .distinct()
+                    .forEach(this::deleteIfUnused);
         });
+    }
+
+    CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
+            RequestContext context, OffsetDeleteRequestData deletion) {
+        return request(answer -> {
+            OffsetDeleteResponseData response = apply(groups.deleteOffsets(context, deletion));
+            deleteIfUnused(deletion.groupId());
+            answer.complete(response);
+        });
+    }
+
+    /** A group without members ends with its last offset. One with members refuses the deletion. */
+    private void deleteIfUnused(String group) {
+        OffsetFetchRequestGroup all =
+                new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
+        if (offsets(all, LATEST).topics().isEmpty()
+                && unreplicated.keys(key -> key.group().equals(group)).isEmpty()
+                && !openTransactions.haveOffsetsOf(group)) {
+            delete(groups.deleteGroups(null, List.of(group)).records());
+        }
     }
 
     private static CoordinatorRecord deletion(OffsetCommitKey key) {

@@ -37,6 +37,7 @@ import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.classic.ClassicGroupState;
 import org.apache.kafka.server.record.BrokerCompressionType;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
@@ -168,7 +169,7 @@ public final class GroupRequests {
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             RequestContext context, OffsetDeleteRequestData request) {
         return partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.change(groups -> groups.deleteOffsets(context, request)))
+                .thenCompose(partition -> partition.deleteOffsets(context, request))
                 .exceptionally(failure -> new OffsetDeleteResponseData()
                         .setErrorCode(
                                 GroupErrors.of("A deletion of offsets", failure).code()));
@@ -213,9 +214,18 @@ public final class GroupRequests {
                         .thenCompose(partition -> partition.read(
                                 groups -> groups.describeGroups(context, List.of(id), GroupPartition.LATEST)
                                         .get(0)))
+                        .thenApply(GroupRequests::withoutOutdatedAssignments)
                         .exceptionally(failure -> DescribeGroupsRequest.getErrorDescribedGroupList(
                                         List.of(id), GroupErrors.of("A description", failure))
                                 .get(0)));
+    }
+
+    /** During a rebalance, members may have given up what they were assigned. */
+    private static DescribedGroup withoutOutdatedAssignments(DescribedGroup group) {
+        if (!group.groupState().equals(ClassicGroupState.STABLE.toString())) {
+            group.members().forEach(member -> member.setMemberAssignment(new byte[0]));
+        }
+        return group;
     }
 
     public CompletableFuture<DeletableGroupResultCollection> delete(RequestContext context, List<String> groupIds) {

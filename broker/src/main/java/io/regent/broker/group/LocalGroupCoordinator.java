@@ -21,7 +21,6 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.runtime.MultiThreadedEventProcessor;
 import org.apache.kafka.server.util.timer.SystemTimer;
@@ -54,7 +53,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
     private final GroupPartitions logs;
     private final GroupCoordinatorConfig config;
     private final GroupRequests requests;
-    private final GroupCoordinatorMetrics groupMetrics;
+    private final GroupMetrics groupMetrics;
     private final GroupCoordinatorRuntimeMetrics partitionMetrics;
     private final Timer timer = new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator"));
     private final MultiThreadedEventProcessor events;
@@ -76,7 +75,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
         this.logs = logs;
         this.config = new GroupCoordinatorConfig(config);
         this.requests = new GroupRequests(this, this.config);
-        this.groupMetrics = new GroupCoordinatorMetrics(registry, metrics);
+        this.groupMetrics = new GroupMetrics(registry, metrics);
         this.partitionMetrics = new GroupCoordinatorRuntimeMetrics(metrics);
         this.events = new MultiThreadedEventProcessor(
                 new LogContext("[GroupCoordinator id=" + brokerId + "] "),

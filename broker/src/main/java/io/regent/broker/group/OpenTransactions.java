@@ -38,7 +38,10 @@ final class OpenTransactions {
     }
 
     private boolean deletesOpenGroup(CoordinatorRecord deletion) {
-        return deletion.key().message() instanceof GroupMetadataKey key
-                && groups.values().stream().anyMatch(open -> open.contains(key.group()));
+        return deletion.key().message() instanceof GroupMetadataKey key && haveOffsetsOf(key.group());
+    }
+
+    boolean haveOffsetsOf(String group) {
+        return groups.values().stream().anyMatch(open -> open.contains(group));
     }
 }

@@ -63,7 +63,20 @@ public final class MetadataResponses {
                 .setLeaderEpoch(partition.leaderEpoch())
                 .setReplicaNodes(replicas)
                 .setIsrNodes(isr)
-                .setOfflineReplicas(partition.offlineReplicas());
+                .setOfflineReplicas(offline(partition));
+    }
+
+    /** When a broker goes, the controller does not send the partitions again whose ISR it had left before. */
+    private List<Integer> offline(PartitionMetadata partition) {
+        for (int replica : partition.replicas()) {
+            if (!snapshot.isAlive(replica)) {
+                return partition.replicas().stream()
+                        .filter(id -> !snapshot.isAlive(id)
+                                || partition.offlineReplicas().contains(id))
+                        .toList();
+            }
+        }
+        return partition.offlineReplicas();
     }
 
     private Errors unreachable(int leader) {

@@ -299,6 +299,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             while (head != null && context.channel().isWritable()) {
                 if (head.disconnectReason() != null) {
                     LOG.info("Closing connection {}: {}", decoder.connectionId(), head.disconnectReason());
+                    metrics.count(head.request());
                     closeAfterFlush();
                     return;
                 }

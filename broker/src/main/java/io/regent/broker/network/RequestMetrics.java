@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
@@ -41,9 +42,8 @@ final class RequestMetrics implements AutoCloseable {
     void completed(Exchange exchange) {
         Request request = exchange.request();
         RequestTimes times = exchange.times();
+        count(request);
         for (String name : namesOf(request)) {
-            rates.computeIfAbsent(new Kind(name, request.header().apiVersion()), this::newRate)
-                    .mark();
             durations.computeIfAbsent(name, Durations::new).update(times, exchange.frameBytes());
         }
         EncodedResponse response = exchange.response();
@@ -55,9 +55,23 @@ final class RequestMetrics implements AutoCloseable {
         }
     }
 
-    /** Kafka counts fetches of followers and of consumers separately, and together. */
+    /** Counts a request, also one that closes its connection. Null stands for one that could not be read. */
+    void count(Request request) {
+        if (request == null) {
+            return;
+        }
+        for (String name : namesOf(request)) {
+            rates.computeIfAbsent(new Kind(name, request.header().apiVersion()), this::newRate)
+                    .mark();
+        }
+    }
+
+    /** Kafka counts fetches of followers and of consumers separately, and together; and verifications of transactions apart from what producers add. */
     private static List<String> namesOf(Request request) {
         String name = request.apiKey().name;
+        if (request.body() instanceof AddPartitionsToTxnRequest add && add.allVerifyOnlyRequest()) {
+            return List.of(name + "Verification");
+        }
         return request.body() instanceof FetchRequest fetch
                 ? List.of(fetch.isFromFollower() ? "FetchFollower" : "FetchConsumer", name)
                 : List.of(name);

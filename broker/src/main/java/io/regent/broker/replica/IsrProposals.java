@@ -114,7 +114,6 @@ final class IsrProposals {
                 leader.leaderEpoch(),
                 leader.partitionEpoch(),
                 change.proposed().stream()
-                        .sorted()
                         .map(id -> new Member(id, brokerEpoch(leader, id)))
                         .toList());
         return new Sent(leader, change, proposal, 0);

@@ -1,11 +1,12 @@
 package io.regent.broker.replica;
 
+import com.google.common.collect.ImmutableSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** The ISR as a leader knows it: committed by the controller, with or without a pending change (KIP-497). Immutable. */
 sealed interface IsrState {
-    /** The ISR that the controller last confirmed. */
+    /** The ISR that the controller last confirmed, in its order: who joins comes last, as tools show it for Kafka. */
     Set<Integer> isr();
 
     /** The largest ISR that may be in force. The high watermark waits for all its members. */
@@ -17,7 +18,7 @@ sealed interface IsrState {
     /** No change is under way. */
     record Committed(Set<Integer> isr) implements IsrState {
         public Committed {
-            isr = Set.copyOf(isr);
+            isr = ImmutableSet.copyOf(isr);
         }
 
         @Override
@@ -31,15 +32,15 @@ sealed interface IsrState {
         }
 
         PendingExpand expandBy(int replica) {
-            Set<Integer> wider = new TreeSet<>(isr);
+            Set<Integer> wider = new LinkedHashSet<>(isr);
             wider.add(replica);
-            return new PendingExpand(this, replica, Set.copyOf(wider));
+            return new PendingExpand(this, replica, ImmutableSet.copyOf(wider));
         }
 
         PendingShrink shrinkBy(Set<Integer> replicas) {
-            Set<Integer> narrower = new TreeSet<>(isr);
+            Set<Integer> narrower = new LinkedHashSet<>(isr);
             narrower.removeAll(replicas);
-            return new PendingShrink(this, Set.copyOf(narrower));
+            return new PendingShrink(this, ImmutableSet.copyOf(narrower));
         }
     }
 

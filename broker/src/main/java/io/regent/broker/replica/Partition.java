@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import com.google.common.collect.ImmutableSet;
 import io.regent.broker.log.PartitionLog;
 import java.util.List;
 import java.util.Map;
@@ -181,7 +182,7 @@ public final class Partition {
             } else {
                 LeaderState same = leader.orElseThrow();
                 same.assign(state.replicas());
-                same.commit(Set.copyOf(state.isr()), state.partitionEpoch());
+                same.commit(ImmutableSet.copyOf(state.isr()), state.partitionEpoch());
             }
             raised[0] = leader.orElseThrow().maybeIncrementHighWatermark();
             return newEpoch;
@@ -197,7 +198,7 @@ public final class Partition {
         // such an epoch, and truncates correctly only if it learns where the epoch began (KIP-279).
         own.assignEpochStartOffset(state.leaderEpoch(), own.logEndOffset());
         var start = new LeaderState.Start(
-                state.leaderEpoch(), own.logEndOffset(), state.partitionEpoch(), Set.copyOf(state.isr()));
+                state.leaderEpoch(), own.logEndOffset(), state.partitionEpoch(), ImmutableSet.copyOf(state.isr()));
         leader = Optional.of(LeaderState.begin(context, own, start, state.replicas(), leader));
         leaderEpoch = state.leaderEpoch();
         leaderId = context.brokerId();
@@ -279,7 +280,7 @@ public final class Partition {
                     || state.partitionEpoch() >= announcedPartitionEpoch) {
                 return false;
             }
-            state.commit(Set.copyOf(isr), announcedPartitionEpoch);
+            state.commit(ImmutableSet.copyOf(isr), announcedPartitionEpoch);
             return state.maybeIncrementHighWatermark();
         });
         if (raised) {

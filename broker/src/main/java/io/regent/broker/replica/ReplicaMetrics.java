@@ -1,10 +1,13 @@
 package io.regent.broker.replica;
 
 import com.yammer.metrics.core.Meter;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
@@ -14,6 +17,8 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
  */
 public final class ReplicaMetrics implements AutoCloseable {
     private static final String MAX_LAG = "MaxLag";
+    private static final String MIN_FETCH_RATE = "MinFetchRate";
+    private static final String FAILED_PARTITIONS = "FailedPartitionsCount";
     private static final Map<String, String> FOLLOWERS = Map.of("clientId", "Replica");
 
     private final KafkaMetricsGroup fetchers = new KafkaMetricsGroup("kafka.server", "ReplicaFetcherManager");
@@ -23,6 +28,7 @@ public final class ReplicaMetrics implements AutoCloseable {
     private final Meter failures = group.newMeter("FailedIsrUpdatesPerSec", "failedUpdates", TimeUnit.SECONDS);
 
     private final PartitionGauges partitionGauges = new PartitionGauges();
+    private final Map<String, FetcherMetrics> shownFetchers = new ConcurrentHashMap<>();
 
     /** Shows a partition of this broker until it is removed. */
     void add(Partition partition) {
@@ -33,9 +39,26 @@ public final class ReplicaMetrics implements AutoCloseable {
         partitionGauges.remove(partition);
     }
 
-    /** Registers the gauge of the partition that lags most behind its leader. */
-    public void watchLag(LongSupplier maxLag) {
+    /** Registers the gauges of all fetchers together. */
+    public void watchFetchers(LongSupplier maxLag) {
         fetchers.newGauge(MAX_LAG, maxLag::getAsLong, FOLLOWERS);
+        fetchers.newGauge(
+                MIN_FETCH_RATE,
+                () -> shownFetchers.values().stream()
+                        .mapToDouble(FetcherMetrics::fetchesPerSecond)
+                        .min()
+                        .orElse(0),
+                FOLLOWERS);
+        fetchers.newGauge(
+                FAILED_PARTITIONS,
+                () -> shownFetchers.values().stream()
+                        .mapToLong(FetcherMetrics::failedPartitions)
+                        .sum(),
+                FOLLOWERS);
+    }
+
+    public FetcherMetrics ofFetcher(String name, Node leader) {
+        return new FetcherMetrics(name, leader, shownFetchers);
     }
 
     /** Registers the gauges that count partitions. */
@@ -76,7 +99,7 @@ public final class ReplicaMetrics implements AutoCloseable {
     @Override
     public void close() {
         partitionGauges.close();
-        fetchers.removeMetric(MAX_LAG, FOLLOWERS);
+        List.of(MAX_LAG, MIN_FETCH_RATE, FAILED_PARTITIONS).forEach(name -> fetchers.removeMetric(name, FOLLOWERS));
         for (String name : new String[] {
             "IsrShrinksPerSec",
             "IsrExpandsPerSec",

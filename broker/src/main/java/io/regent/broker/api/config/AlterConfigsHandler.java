@@ -114,12 +114,15 @@ public final class AlterConfigsHandler {
                         resource -> legacy(resource, one, data.validateOnly()))));
         alterEach(request, requested, altered -> {
             AlterConfigsResponseData response = new AlterConfigsResponseData();
-            altered.forEach(one -> response.responses()
-                    .add(new AlterConfigsResponseData.AlterConfigsResourceResponse()
-                            .setResourceType(one.type)
-                            .setResourceName(one.name)
-                            .setErrorCode(one.outcome.error().code())
-                            .setErrorMessage(one.outcome.message())));
+            // Kafka's class for this response fails on a resource that it has twice.
+            altered.stream()
+                    .distinct()
+                    .forEach(one -> response.responses()
+                            .add(new AlterConfigsResponseData.AlterConfigsResourceResponse()
+                                    .setResourceType(one.type)
+                                    .setResourceName(one.name)
+                                    .setErrorCode(one.outcome.error().code())
+                                    .setErrorMessage(one.outcome.message())));
             return new AlterConfigsResponse(response);
         });
     }

@@ -30,6 +30,7 @@ final class QuotaFilter {
             if (!TYPES.contains(type)) {
                 throw new UnsupportedVersionException("Custom entity type '" + type + "' not supported");
             }
+            requireValidMatch(component);
             if (components.put(type, component) != null) {
                 throw new InvalidRequestException("Duplicate " + type + " filter component entity type");
             }
@@ -37,6 +38,18 @@ final class QuotaFilter {
         if (components.containsKey(ClientQuotaEntity.IP) && components.size() > 1) {
             throw new InvalidRequestException("Invalid entity filter component combination, IP filter component "
                     + "should not be used with user or clientId filter component.");
+        }
+    }
+
+    private static void requireValidMatch(ComponentData component) {
+        boolean valid = switch (component.matchType()) {
+            case DescribeClientQuotasRequest.MATCH_TYPE_EXACT -> component.match() != null;
+            case DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT, DescribeClientQuotasRequest.MATCH_TYPE_SPECIFIED ->
+                true;
+            default -> false;
+        };
+        if (!valid) {
+            throw new InvalidRequestException("Match type " + component.matchType() + " is unknown, or needs a name");
         }
     }
 

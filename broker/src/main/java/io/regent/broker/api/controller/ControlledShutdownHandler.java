@@ -8,6 +8,7 @@ import io.regent.controller.ControllerResponse;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ControllerMovedException;
 import org.apache.kafka.common.requests.ControlledShutdownRequest;
 import org.apache.kafka.common.requests.ControlledShutdownResponse;
 
@@ -25,7 +26,9 @@ public final class ControlledShutdownHandler implements RequestHandler {
 
     @Override
     public void handle(Request request) {
-        controller.requireActive();
+        if (!controller.isActive()) {
+            throw new ControllerMovedException("This broker is not the active controller");
+        }
         ControlledShutdownRequest body = request.body(ControlledShutdownRequest.class);
         ControllerRequests.Shutdown shutdown = new ControllerRequests.Shutdown(
                 body.data().brokerId(), body.data().brokerEpoch());

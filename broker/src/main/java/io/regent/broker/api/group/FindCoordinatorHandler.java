@@ -29,6 +29,7 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
  */
 public final class FindCoordinatorHandler implements RequestHandler {
     private static final short FIRST_WITH_BATCHES = 4;
+    private static final short FIRST_WITH_SHARE_GROUPS = 6;
 
     private final GroupRequests groups;
     private final TransactionRequests transactions;
@@ -53,13 +54,15 @@ public final class FindCoordinatorHandler implements RequestHandler {
         byte type = body.data().keyType();
         FindCoordinatorResponseData response = new FindCoordinatorResponseData();
         if (body.version() >= FIRST_WITH_BATCHES) {
+            boolean ofShareGroups = type == CoordinatorType.SHARE.id() && body.version() >= FIRST_WITH_SHARE_GROUPS;
             response.setCoordinators(body.data().coordinatorKeys().stream()
-                    .map(key -> find(type, key, listener))
+                    .map(key -> ofShareGroups ? unavailable(key) : find(type, key, listener))
                     .toList());
         } else {
             Coordinator found = find(type, body.data().key(), listener);
             response.setErrorCode(found.errorCode())
-                    .setErrorMessage(found.errorMessage())
+                    .setErrorMessage(
+                            found.errorCode() == Errors.NONE.code() ? Errors.NONE.message() : found.errorMessage())
                     .setNodeId(found.nodeId())
                     .setHost(found.host())
                     .setPort(found.port());
@@ -88,7 +91,6 @@ public final class FindCoordinatorHandler implements RequestHandler {
         return leader.map(node -> new Coordinator()
                         .setKey(key)
                         .setErrorCode(Errors.NONE.code())
-                        .setErrorMessage(Errors.NONE.message())
                         .setNodeId(node.id())
                         .setHost(node.host())
                         .setPort(node.port()))

@@ -99,6 +99,7 @@ public final class GroupOffsetsHandler {
         OffsetFetchRequest body = request.body(OffsetFetchRequest.class);
         List<CompletableFuture<OffsetFetchResponseGroup>> fetched = body.groups().stream()
                 .map(group -> groups.fetch(group, body.requireStable())
+                        .thenApply(GroupOffsetsHandler::withoutEmptyTopics)
                         .thenApply(offsets -> withKnownErrors(group, offsets, body.version())))
                 .toList();
         Responses.sendWhenDone(
@@ -106,6 +107,12 @@ public final class GroupOffsetsHandler {
                 request,
                 done -> new OffsetFetchResponse(
                         fetched.stream().map(CompletableFuture::join).toList(), body.version()));
+    }
+
+    private static OffsetFetchResponseGroup withoutEmptyTopics(OffsetFetchResponseGroup group) {
+        return group.setTopics(group.topics().stream()
+                .filter(topic -> !topic.partitions().isEmpty())
+                .toList());
     }
 
     /** Copies a group's error to each partition, for versions whose response has no field for the group's error. */

@@ -55,7 +55,7 @@ public final class DescribeProducersHandler implements RequestHandler {
                     .toList());
         } catch (ApiException refusal) {
             Errors error = Errors.forException(refusal);
-            return response.setErrorCode(error.code()).setErrorMessage(error.message());
+            return response.setErrorCode(error.code()).setErrorMessage(refusal.getMessage());
         }
     }
 

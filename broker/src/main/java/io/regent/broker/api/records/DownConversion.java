@@ -12,6 +12,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.ConvertedRecords;
+import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -53,7 +54,6 @@ final class DownConversion {
                 TopicPartition id = new TopicPartition(topic.topic(), partition.partitionIndex());
                 TopicIdPartition key = new TopicIdPartition(topic.topicId(), id);
                 return logOf.apply(id)
-                        .filter(log -> FetchResponse.recordsSize(partition) > 0)
                         .map(log -> adapt(key, partition, version, requested.get(key), log.config(), traffic))
                         .orElse(partition);
             });
@@ -68,23 +68,30 @@ final class DownConversion {
             LogConfig config,
             TopicTraffic traffic) {
         if (config.compressionType == BrokerCompressionType.ZSTD) {
-            return FetchResponse.partitionResponse(id, Errors.UNSUPPORTED_COMPRESSION_TYPE);
+            return FetchHandler.refusal(id, Errors.UNSUPPORTED_COMPRESSION_TYPE);
         }
         if (version > LAST_WITH_FORMAT_1) {
             return partition;
         }
         if (!config.messageDownConversionEnable) {
-            return FetchResponse.partitionResponse(id, Errors.UNSUPPORTED_VERSION);
+            return FetchHandler.refusal(id, Errors.UNSUPPORTED_VERSION);
+        }
+        if (FetchResponse.recordsSize(partition) == 0) {
+            return partition;
         }
         byte format = version > LAST_WITH_FORMAT_0 ? RecordBatch.MAGIC_VALUE_V1 : RecordBatch.MAGIC_VALUE_V0;
         try {
             Records stored = FetchResponse.recordsOrFail(partition);
             ConvertedRecords<?> converted = stored.downConvert(format, requested.fetchOffset, Time.SYSTEM);
-            traffic.convertedForConsumer(
-                    id.topic(), converted.recordConversionStats().numRecordsConverted());
-            return partition.setRecords(converted.records());
+            int count = converted.recordConversionStats().numRecordsConverted();
+            traffic.convertedForConsumer(id.topic(), count);
+            // Without a record to convert, the stored bytes come back. A part of a batch tells the client that its
+            // limit is too
+            // low, but it could not read whole ones, such as the markers of transactions.
+            boolean unreadable = count == 0 && stored.batchIterator().hasNext();
+            return partition.setRecords(unreadable ? MemoryRecords.EMPTY : converted.records());
         } catch (UnsupportedCompressionTypeException tooNew) {
-            return FetchResponse.partitionResponse(id, Errors.UNSUPPORTED_COMPRESSION_TYPE);
+            return FetchHandler.refusal(id, Errors.UNSUPPORTED_COMPRESSION_TYPE);
         }
     }
 }

@@ -16,6 +16,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.replica.ClientMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -58,9 +59,9 @@ public final class FetchHandler implements RequestHandler {
         LinkedHashMap<TopicIdPartition, FetchRequest.PartitionData> wanted = new LinkedHashMap<>();
         context.forEach((partition, requested) -> {
             if (partition.topic() == null) {
-                refused.put(partition, FetchResponse.partitionResponse(partition, Errors.UNKNOWN_TOPIC_ID));
+                refused.put(partition, refusal(partition, Errors.UNKNOWN_TOPIC_ID));
             } else if (!now.contains(partition.topicPartition())) {
-                refused.put(partition, FetchResponse.partitionResponse(partition, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+                refused.put(partition, refusal(partition, Errors.UNKNOWN_TOPIC_OR_PARTITION));
             } else {
                 wanted.put(partition, requested);
             }
@@ -73,6 +74,11 @@ public final class FetchHandler implements RequestHandler {
                 replicas.fetches().fetch(params(request, body), wanted),
                 request,
                 read -> response(request, context, wanted, read, refused));
+    }
+
+    /** The protocol allows null for the records, but not all clients can read that. */
+    static FetchResponseData.PartitionData refusal(TopicIdPartition partition, Errors error) {
+        return FetchResponse.partitionResponse(partition, error).setRecords(MemoryRecords.EMPTY);
     }
 
     private FetchParams params(Request request, FetchRequest body) {

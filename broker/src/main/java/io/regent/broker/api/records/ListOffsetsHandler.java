@@ -63,7 +63,7 @@ public final class ListOffsetsHandler implements RequestHandler {
 
     private ListOffsetsPartitionResponse answer(
             ListOffsetsRequest body, TopicPartition id, ListOffsetsPartition requested) {
-        if (body.duplicatePartitions().contains(id)) {
+        if (body.version() > 0 && body.duplicatePartitions().contains(id)) {
             return refused(requested, Errors.INVALID_REQUEST);
         }
         if (requested.timestamp() < 0
@@ -85,9 +85,9 @@ public final class ListOffsetsHandler implements RequestHandler {
         Optional<Integer> leaderEpoch = requested.currentLeaderEpoch() == ListOffsetsResponse.UNKNOWN_EPOCH
                 ? Optional.empty()
                 : Optional.of(requested.currentLeaderEpoch());
-        boolean onlyLeader = body.replicaId() != ListOffsetsRequest.DEBUGGING_REPLICA_ID;
+
         Optional<TimestampAndOffset> found = queries.listOffset(
-                new OffsetQueries.Query(id, requested.timestamp(), isolation(body), leaderEpoch, onlyLeader));
+                new OffsetQueries.Query(id, requested.timestamp(), isolation(body), leaderEpoch, onlyLeader(body)));
         ListOffsetsPartitionResponse response = refused(requested, Errors.NONE);
         found.ifPresent(position -> {
             response.setTimestamp(position.timestamp).setOffset(position.offset);
@@ -101,12 +101,16 @@ public final class ListOffsetsHandler implements RequestHandler {
     private ListOffsetsPartitionResponse segmentStarts(
             ListOffsetsRequest body, TopicPartition id, ListOffsetsPartition requested) {
         List<Long> offsets = queries.legacyListOffsets(
-                new OffsetQueries.Query(id, requested.timestamp(), isolation(body), Optional.empty(), true),
+                new OffsetQueries.Query(id, requested.timestamp(), isolation(body), Optional.empty(), onlyLeader(body)),
                 requested.maxNumOffsets());
         return new ListOffsetsPartitionResponse()
                 .setPartitionIndex(requested.partitionIndex())
                 .setErrorCode(Errors.NONE.code())
                 .setOldStyleOffsets(offsets);
+    }
+
+    private static boolean onlyLeader(ListOffsetsRequest body) {
+        return body.replicaId() != ListOffsetsRequest.DEBUGGING_REPLICA_ID;
     }
 
     private static Optional<IsolationLevel> isolation(ListOffsetsRequest body) {

@@ -62,7 +62,9 @@ public final class ProduceHandler implements RequestHandler {
         for (TopicProduceData topic : body.data().topicData()) {
             for (PartitionProduceData partition : topic.partitionData()) {
                 TopicPartition id = new TopicPartition(topic.name(), partition.index());
-                PartitionResponse refusal = check(partition, body.version());
+                PartitionResponse refusal = replicas.appends().exists(id)
+                        ? check(partition, body.version())
+                        : new PartitionResponse(Errors.UNKNOWN_TOPIC_OR_PARTITION);
                 if (refusal == null) {
                     accepted.put(id, (MemoryRecords) partition.records());
                 } else {

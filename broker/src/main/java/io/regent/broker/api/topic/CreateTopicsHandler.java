@@ -132,7 +132,8 @@ public final class CreateTopicsHandler implements RequestHandler {
                     .setErrorMessage("The topic was created, but its leaders are not known yet")
                     .setConfigs(List.of());
         }
-        return result.setNumPartitions(topic.assignments().size())
+        return result.setErrorMessage(null)
+                .setNumPartitions(topic.assignments().size())
                 .setReplicationFactor(
                         (short) topic.assignments().get(0).replicas().size())
                 .setConfigs(entries.ofNewTopic(topic.config()));

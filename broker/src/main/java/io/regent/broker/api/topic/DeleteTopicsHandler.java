@@ -44,8 +44,10 @@ public final class DeleteTopicsHandler implements RequestHandler {
     public void handle(Request request) {
         controller.requireActive();
         DeleteTopicsRequest body = request.body(DeleteTopicsRequest.class);
-        ControllerRequests.DeleteTopics deletion = new ControllerRequests.DeleteTopics(
-                body.topics().stream().map(DeleteTopicsHandler::named).toList());
+        ControllerRequests.DeleteTopics deletion = new ControllerRequests.DeleteTopics(body.topics().stream()
+                .filter(topic -> !namesNothing(topic))
+                .map(DeleteTopicsHandler::named)
+                .toList());
         Responses.sendWhenDone(
                 controller
                         .request(deletion, ControllerResponse.TopicsDeleted.class)
@@ -57,10 +59,16 @@ public final class DeleteTopicsHandler implements RequestHandler {
                             return metadata.await(
                                             now -> noneOf(deleted, now),
                                             body.data().timeoutMs())
-                                    .thenApply(now -> response(answer, now, body.version()));
+                                    .thenApply(now -> response(answer, now, body));
                         }),
                 request,
                 response -> response);
+    }
+
+    /** Such an entry is refused by itself, and the others of its request are served. */
+    private static boolean namesNothing(DeleteTopicState topic) {
+        return topic.topicId().equals(Uuid.ZERO_UUID)
+                && (topic.name() == null || topic.name().isEmpty());
     }
 
     private static ControllerRequests.TopicRef named(DeleteTopicState topic) {
@@ -68,9 +76,7 @@ public final class DeleteTopicsHandler implements RequestHandler {
         if (byId && topic.name() != null) {
             throw new InvalidRequestException("Topic name and topic ID can not both be specified.");
         }
-        if (!byId && (topic.name() == null || topic.name().isEmpty())) {
-            throw new InvalidRequestException("Neither topic name nor topic ID is specified.");
-        }
+
         return byId
                 ? ControllerRequests.TopicRef.of(ControllerTypes.topicId(topic.topicId()))
                 : ControllerRequests.TopicRef.of(topic.name());
@@ -81,7 +87,7 @@ public final class DeleteTopicsHandler implements RequestHandler {
     }
 
     private static DeleteTopicsResponse response(
-            ControllerResponse.TopicsDeleted answer, MetadataSnapshot now, short version) {
+            ControllerResponse.TopicsDeleted answer, MetadataSnapshot now, DeleteTopicsRequest body) {
         DeletableTopicResultCollection results = new DeletableTopicResultCollection();
         for (DeletedTopic topic : answer.topics()) {
             DeletableTopicResult result = new DeletableTopicResult()
@@ -91,11 +97,20 @@ public final class DeleteTopicsHandler implements RequestHandler {
                 result.setErrorCode(Errors.REQUEST_TIMED_OUT.code())
                         .setErrorMessage("The topic is marked for deletion, but is still known to this broker");
             } else {
-                result.setErrorCode(error(topic.outcome().error(), version).code())
+                result.setErrorCode(
+                                error(topic.outcome().error(), body.version()).code())
                         .setErrorMessage(ControllerTypes.message(topic.outcome()));
             }
             results.add(result);
         }
+        body.topics().stream()
+                .filter(DeleteTopicsHandler::namesNothing)
+                .forEach(topic -> results.add(new DeletableTopicResult()
+                        .setName(topic.name())
+                        .setErrorCode(
+                                (topic.name() == null ? Errors.INVALID_REQUEST : Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                                        .code())
+                        .setErrorMessage("Neither topic name nor topic ID is specified.")));
         return new DeleteTopicsResponse(new DeleteTopicsResponseData().setResponses(results));
     }
 

@@ -15,9 +15,13 @@ import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -44,19 +48,46 @@ public final class ElectLeadersHandler implements RequestHandler {
 
     @Override
     public void handle(Request request) {
-        controller.requireActive();
+
         ElectLeadersRequest body = request.body(ElectLeadersRequest.class);
         ControllerRequests.ElectLeaders election =
                 new ControllerRequests.ElectLeaders(type(body.data()), partitions(body.data()));
+        if (!controller.isActive()) {
+            request.reply(notController(election.partitions().orElseGet(this::allPartitions), body.version()));
+            return;
+        }
         Responses.sendWhenDone(
                 controller
                         .request(election, ControllerResponse.LeadersElected.class)
                         .thenCompose(answer -> metadata.await(
                                         now -> allKnown(answer, election.type(), now),
                                         body.data().timeoutMs())
-                                .thenApply(now -> response(answer, election.type(), now, body.version()))),
+                                .thenApply(now -> response(
+                                        answer.partitions().keySet(),
+                                        id -> result(id, answer.partitions().get(id), election.type(), now),
+                                        body.version()))),
                 request,
                 response -> response);
+    }
+
+    private SortedSet<PartitionId> allPartitions() {
+        MetadataSnapshot now = metadata.current();
+        return now.topicNames().stream()
+                .flatMap(
+                        name -> IntStream.range(0, now.topic(name).orElseThrow().partitionCount())
+                                .mapToObj(number -> new PartitionId(name, number)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Each partition has the error, and the response as a whole has none: version 0 has no place for it. */
+    private static ElectLeadersResponse notController(Set<PartitionId> partitions, short version) {
+        return response(
+                partitions,
+                id -> new PartitionResult()
+                        .setPartitionId(id.partition())
+                        .setErrorCode(Errors.NOT_CONTROLLER.code())
+                        .setErrorMessage(null),
+                version);
     }
 
     private static ControllerRequests.ElectionType type(ElectLeadersRequestData data) {
@@ -94,16 +125,12 @@ public final class ElectLeadersHandler implements RequestHandler {
     }
 
     private static ElectLeadersResponse response(
-            ControllerResponse.LeadersElected answer,
-            ControllerRequests.ElectionType type,
-            MetadataSnapshot now,
-            short version) {
+            Set<PartitionId> partitions, Function<PartitionId, PartitionResult> resultOf, short version) {
         Map<String, ReplicaElectionResult> byTopic = new TreeMap<>();
-        answer.partitions()
-                .forEach((id, outcome) -> byTopic.computeIfAbsent(
-                                id.topic(), topic -> new ReplicaElectionResult().setTopic(topic))
+        partitions.forEach(
+                id -> byTopic.computeIfAbsent(id.topic(), topic -> new ReplicaElectionResult().setTopic(topic))
                         .partitionResult()
-                        .add(result(id, outcome, type, now)));
+                        .add(resultOf.apply(id)));
         return new ElectLeadersResponse(0, Errors.NONE.code(), new ArrayList<>(byTopic.values()), version);
     }
 

@@ -13,7 +13,6 @@ import io.regent.broker.network.Request;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,7 +117,7 @@ public final class MetadataHandler {
         if (body.isAllTopics()) {
             topics.addAll(describe.topics(now.topicNames()));
         } else {
-            for (MetadataRequestTopic topic : new LinkedHashSet<>(body.data().topics())) {
+            for (MetadataRequestTopic topic : distinct(body)) {
                 describe(topic, now, describe).ifPresentOrElse(topics::add, () -> missing.add(topic.name()));
             }
         }
@@ -126,6 +125,16 @@ public final class MetadataHandler {
             errors.forEach((topic, error) -> topics.add(erroneous(error, topic, Uuid.ZERO_UUID)));
             return response(request, body, topics);
         });
+    }
+
+    /** Each topic once. A name beside an id does not count. */
+    private static List<MetadataRequestTopic> distinct(MetadataRequest body) {
+        return body.data().topics().stream()
+                .map(topic -> topic.topicId().equals(Uuid.ZERO_UUID)
+                        ? topic
+                        : topic.duplicate().setName(null))
+                .distinct()
+                .toList();
     }
 
     private static void checkTopics(MetadataRequest body) {
@@ -196,7 +205,9 @@ public final class MetadataHandler {
         }
         if (body.data().includeTopicAuthorizedOperations()) {
             int topicOperations = Responses.allOperations(ResourceType.TOPIC);
-            topics.forEach(topic -> topic.setTopicAuthorizedOperations(topicOperations));
+            topics.stream()
+                    .filter(topic -> topic.name() != null)
+                    .forEach(topic -> topic.setTopicAuthorizedOperations(topicOperations));
         }
         MetadataSnapshot now = metadata.current();
         return MetadataResponse.prepareResponse(

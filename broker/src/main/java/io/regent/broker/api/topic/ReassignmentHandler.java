@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsResponse;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
@@ -51,7 +52,12 @@ public final class ReassignmentHandler {
     }
 
     private void alter(Request request) {
-        controller.requireActive();
+        if (!controller.isActive()) {
+            request.reply(new AlterPartitionReassignmentsResponse(new AlterPartitionReassignmentsResponseData()
+                    .setErrorCode(Errors.NOT_CONTROLLER.code())
+                    .setErrorMessage(Errors.NOT_CONTROLLER.message())));
+            return;
+        }
         AlterPartitionReassignmentsRequestData data =
                 request.body(AlterPartitionReassignmentsRequest.class).data();
         Responses.sendWhenDone(
@@ -63,7 +69,12 @@ public final class ReassignmentHandler {
     }
 
     private void list(Request request) {
-        controller.requireActive();
+        if (!controller.isActive()) {
+            request.reply(new ListPartitionReassignmentsResponse(new ListPartitionReassignmentsResponseData()
+                    .setErrorCode(Errors.NOT_CONTROLLER.code())
+                    .setErrorMessage(Errors.NOT_CONTROLLER.message())));
+            return;
+        }
         ListPartitionReassignmentsRequestData data =
                 request.body(ListPartitionReassignmentsRequest.class).data();
         Responses.sendWhenDone(

@@ -18,10 +18,10 @@ import org.apache.kafka.storage.internals.log.LogSegments;
  *     than min.compaction.lag.ms
  * @param cleanBytes bytes below {@code firstDirty}
  * @param dirtyBytes bytes between the two
- * @param overdue whether a record is older than max.compaction.lag.ms (KIP-354)
+ * @param overdueMs by how much the oldest record is older than max.compaction.lag.ms (KIP-354)
  */
 record CleaningCandidate(
-        PartitionLog log, long firstDirty, long firstUncleanable, long cleanBytes, long dirtyBytes, boolean overdue) {
+        PartitionLog log, long firstDirty, long firstUncleanable, long cleanBytes, long dirtyBytes, long overdueMs) {
 
     static CleaningCandidate of(PartitionLog log, OptionalLong cleanedTo, long nowMs) throws IOException {
         LogConfig config = log.config();
@@ -44,7 +44,7 @@ record CleaningCandidate(
                 firstUncleanable,
                 LogSegments.sizeInBytes(segments.values(0, firstDirty)),
                 LogSegments.sizeInBytes(segments.values(dirtyFrom, firstUncleanable)),
-                isOverdue(inactive, nowMs - Math.max(config.maxCompactionLagMs, 0)));
+                overdueMs(inactive, nowMs - Math.max(config.maxCompactionLagMs, 0)));
     }
 
     /** A checkpoint outside the log, as after damage, means that all of it must be cleaned. */
@@ -63,10 +63,13 @@ record CleaningCandidate(
         return Long.MAX_VALUE;
     }
 
-    private static boolean isOverdue(Collection<LogSegment> segments, long oldestMs) {
+    private static long overdueMs(Collection<LogSegment> segments, long oldestMs) {
         return segments.stream()
                 .mapToLong(LogSegment::getFirstBatchTimestamp)
-                .anyMatch(timestamp -> timestamp > 0 && timestamp < oldestMs);
+                .filter(timestamp -> timestamp > 0 && timestamp < oldestMs)
+                .map(timestamp -> oldestMs - timestamp)
+                .max()
+                .orElse(0);
     }
 
     double dirtyRatio() {
@@ -76,6 +79,6 @@ record CleaningCandidate(
 
     /** Whether the log is due for a pass by min.cleanable.dirty.ratio or max.compaction.lag.ms. */
     boolean isDue() {
-        return dirtyBytes > 0 && (overdue || dirtyRatio() > log.config().minCleanableRatio);
+        return dirtyBytes > 0 && (overdueMs > 0 || dirtyRatio() > log.config().minCleanableRatio);
     }
 }

@@ -4,19 +4,21 @@ import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.directory.LogDirectories;
+import io.regent.broker.log.directory.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
@@ -50,7 +52,9 @@ public final class LogCleaner {
     private final LogEnvironment environment;
     private final CleaningStates states = new CleaningStates();
     private final CleanerOffsets offsets;
-    private final Set<TopicPartition> uncleanable = ConcurrentHashMap.newKeySet();
+    private final LogDirectories directories;
+    private final CleanerMetrics metrics;
+    private final Map<TopicPartition, CleaningCandidate> uncleanable = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile Workers shift;
     private boolean started;
@@ -64,6 +68,8 @@ public final class LogCleaner {
         this.logs = logs;
         this.current = current;
         this.environment = environment;
+        this.directories = directories;
+        this.metrics = new CleanerMetrics(environment.time());
         this.offsets = new CleanerOffsets(
                 directories, topicPartition -> current.apply(topicPartition).isPresent());
         this.shift = shift(config);
@@ -82,9 +88,13 @@ public final class LogCleaner {
         if (!present.config.enableCleaner) {
             return;
         }
-        for (int i = 0; i < present.config.numThreads; i++) {
-            threads.add(Thread.ofPlatform().name("log-cleaner-" + i).daemon().start(() -> work(present)));
-        }
+        List<Thread> workers = IntStream.range(0, present.config.numThreads)
+                .mapToObj(i ->
+                        Thread.ofPlatform().name("log-cleaner-" + i).daemon().start(() -> work(present)))
+                .toList();
+        threads.addAll(workers);
+        metrics.show(
+                workers, directories.live().stream().map(LogDirectory::path).toList(), uncleanable.values());
     }
 
     /**
@@ -116,6 +126,7 @@ public final class LogCleaner {
     /** Ends the passes that run. Threads are not interrupted: that would close the files they read. */
     public synchronized void stop() {
         started = false;
+        metrics.hide();
         shift.end.countDown();
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_TIMEOUT_MS);
         for (Thread thread : threads) {
@@ -171,13 +182,18 @@ public final class LogCleaner {
     }
 
     private Optional<CleaningCandidate> takeDirtiest() {
-        List<CleaningCandidate> due = new ArrayList<>();
+        List<CleaningCandidate> measured = new ArrayList<>();
         for (PartitionLog log : logs.get()) {
-            if (log.config().compact && !uncleanable.contains(log.topicPartition())) {
-                candidate(log).filter(CleaningCandidate::isDue).ifPresent(due::add);
+            if (log.config().compact && !uncleanable.containsKey(log.topicPartition())) {
+                candidate(log).ifPresent(measured::add);
             }
         }
-        due.sort(Comparator.comparingDouble(CleaningCandidate::dirtyRatio).reversed());
+        metrics.searched(measured);
+        List<CleaningCandidate> due = measured.stream()
+                .filter(CleaningCandidate::isDue)
+                .sorted(Comparator.comparingDouble(CleaningCandidate::dirtyRatio)
+                        .reversed())
+                .toList();
         for (CleaningCandidate candidate : due) {
             PartitionLog log = candidate.log();
             if (states.tryBegin(log.topicPartition())) {
@@ -231,7 +247,10 @@ public final class LogCleaner {
                 chunks,
                 environment.time().milliseconds());
         try {
-            offsets.set(log, new LogCompaction(candidate, resources, () -> throwIfUnwanted(log, own)).run());
+            LogCompaction.Result result =
+                    new LogCompaction(candidate, resources, () -> throwIfUnwanted(log, own)).run();
+            offsets.set(log, result.cleanedTo());
+            metrics.cleaned(result, resources.nowMs());
             return true;
         } catch (CleaningStates.CleaningAbortedException e) {
             LOG.debug("{}", e.getMessage());
@@ -242,7 +261,7 @@ public final class LogCleaner {
         } catch (KafkaStorageException e) {
             LOG.error("Cleaning {} failed with its log directory", topicPartition, e);
         } catch (RuntimeException | Error e) {
-            uncleanable.add(topicPartition);
+            uncleanable.put(topicPartition, candidate);
             LOG.error("{} cannot be cleaned, and is left as it is until the next start", topicPartition, e);
         }
         return false;

@@ -20,6 +20,7 @@ import org.apache.kafka.storage.internals.log.LastRecord;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegmentOffsetOverflowException;
+import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.OffsetMap;
 import org.apache.kafka.storage.internals.log.SkimpyOffsetMap;
 import org.slf4j.Logger;
@@ -62,8 +63,14 @@ final class LogCompaction {
         this.checkWanted = checkWanted;
     }
 
-    /** @return the offset up to which the log is clean now */
-    long run() throws IOException {
+    /**
+     * @param cleanedTo the offset up to which the log is clean now
+     * @param mapUtilization how much of the largest offset map the keys took, from 0 to 1
+     * @param retainedRatio how much of the bytes that were read was written again
+     */
+    record Result(long cleanedTo, double mapUtilization, double retainedRatio) {}
+
+    Result run() throws IOException {
         long sizeBefore = log.sizeInBytes();
         try {
             OffsetMap map = newMap();
@@ -76,6 +83,7 @@ final class LogCompaction {
             RetentionFilter.Pass pass = new RetentionFilter.Pass(
                     map, resources.nowMs(), config.deleteRetentionMs, candidate.firstUncleanable());
             long legacyHorizonMs = legacyHorizonMs();
+            long readBytes = bytesBelow(cleanedTo);
             for (List<LogSegment> group : groups(cleanedTo)) {
                 clean(group, pass, legacyHorizonMs);
             }
@@ -85,7 +93,10 @@ final class LogCompaction {
                     cleanedTo,
                     sizeBefore,
                     log.sizeInBytes());
-            return cleanedTo;
+            return new Result(
+                    cleanedTo,
+                    (double) map.size() * BYTES_PER_KEY / resources.maxMapBytes(),
+                    (double) bytesBelow(cleanedTo) / Math.max(1, readBytes));
         } catch (DigestException | NoSuchAlgorithmException e) {
             throw new KafkaException("Cannot hash keys", e);
         } catch (UncheckedIOException e) {
@@ -93,6 +104,10 @@ final class LogCompaction {
         } finally {
             resources.chunks().shrink();
         }
+    }
+
+    private long bytesBelow(long offset) {
+        return LogSegments.sizeInBytes(log.store().segments().values(0, offset));
     }
 
     /** As large as this pass can need, since most are small, and not larger than allowed. */

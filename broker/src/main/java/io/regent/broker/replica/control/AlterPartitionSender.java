@@ -1,12 +1,12 @@
 package io.regent.broker.replica.control;
 
+import com.google.common.collect.ImmutableSet;
 import io.regent.broker.replica.AlterPartitionChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -192,7 +192,10 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
                         Errors.forCode(answer.errorCode()).exception());
             } else {
                 item.result.complete(new Confirmed(
-                        answer.leaderId(), answer.leaderEpoch(), answer.partitionEpoch(), Set.copyOf(answer.isr())));
+                        answer.leaderId(),
+                        answer.leaderEpoch(),
+                        answer.partitionEpoch(),
+                        ImmutableSet.copyOf(answer.isr())));
             }
         }
     }

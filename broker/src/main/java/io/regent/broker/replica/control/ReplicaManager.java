@@ -128,7 +128,7 @@ public final class ReplicaManager implements AutoCloseable {
     public void startup() {
         watermarks.load();
         context.metrics().countPartitions(partitions);
-        context.metrics().watchLag(fetchers::maxLag);
+        context.metrics().watchFetchers(fetchers::maxLag);
         context.metadata()
                 .addListener((now, deleted) ->
                         fetchers.onMetadata(now, context.settings().interBrokerListener()));

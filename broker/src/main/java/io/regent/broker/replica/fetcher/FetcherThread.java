@@ -1,5 +1,7 @@
 package io.regent.broker.replica.fetcher;
 
+import com.google.common.collect.Maps;
+import io.regent.broker.replica.FetcherMetrics;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -18,6 +20,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +61,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     private final PartitionReplication replication;
     private final PartitionContext context;
     private final ExponentialBackoff backoff;
+    private final FetcherMetrics metrics;
     private final WakeUp wakeUp = new WakeUp();
     private final Thread thread;
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -83,6 +87,8 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         this.backoff = new ExponentialBackoff(
                 FIRST_PAUSE_MS, 2, context.settings().fetchers().backoffMs(), 0);
         this.replication = new PartitionReplication(leader, context, backoff);
+        this.metrics = context.metrics().ofFetcher(name, leader.node());
+
         this.thread = new Thread(this, name);
         thread.setDaemon(true);
     }
@@ -139,6 +145,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             }
         } finally {
             leader.close();
+            metrics.close();
             ended.countDown();
         }
     }
@@ -158,6 +165,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     private void turn() throws IOException, InterruptedException {
+        refreshMetrics();
         takeChanges();
         long nowMs = context.time().milliseconds();
         Map<TopicPartition, FetchState> ready = ready(nowMs);
@@ -169,10 +177,23 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             Map<TopicPartition, FetchResponseData.PartitionData> answer =
                     leader.fetch(ready, untilNextRetryMs(nowMs), this::remainingMs);
             sourceAnswered();
+            metrics.fetched(answer.values().stream()
+                    .mapToLong(FetchResponse::recordsSize)
+                    .sum());
             answer.forEach((partition, data) ->
                     replicate(partition, (replica, state) -> replication.apply(replica, state, data)));
         } catch (BlockingSender.AbandonedException e) {
             gaveUpMs = context.time().milliseconds();
+        }
+    }
+
+    private void refreshMetrics() {
+        long nowMs = context.time().milliseconds();
+        if (metrics.isDue(nowMs)) {
+            long failed = states.values().stream()
+                    .filter(state -> state.failures() > PartitionReplication.LASTING_FAILURES)
+                    .count();
+            metrics.refresh(Maps.transformValues(states, FetchState::lag), failed, nowMs);
         }
     }
 

@@ -35,7 +35,7 @@ final class PartitionReplication {
     private static final int PAUSES_EACH = 3;
 
     /** Consecutive failures before one is logged; they take about a tenth of a second. */
-    private static final int LASTING_FAILURES = 2 * PAUSES_EACH;
+    static final int LASTING_FAILURES = 2 * PAUSES_EACH;
 
     private final LeaderEndpoint leader;
     private final PartitionContext context;

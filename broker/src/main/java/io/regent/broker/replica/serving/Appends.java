@@ -41,7 +41,7 @@ public final class Appends {
 
     private static final short ACKS_ALL = -1;
 
-    /** Ordinary failures, which Kafka does not count among the failed produce requests. */
+    /** Ordinary failures: Kafka does not count them as failed requests, and answers them without the log's start. */
     private static final Set<Errors> ORDINARY = Set.of(
             Errors.UNKNOWN_TOPIC_OR_PARTITION,
             Errors.NOT_LEADER_OR_FOLLOWER,
@@ -157,6 +157,8 @@ public final class Appends {
             Partition.Appended appended = partitions
                     .require(topicPartition)
                     .appendAsLeader(records, AppendOrigin.COORDINATOR, requiredAcks, guard);
+            traffic.produceRequested(topicPartition.topic());
+            count(topicPartition.topic(), records, appended.info());
             wakeReaders(topicPartition, appended.info().leaderHwChange() == LeaderHwChange.INCREASED);
             return appended;
         } catch (RecordValidationException e) {
@@ -170,12 +172,14 @@ public final class Appends {
 
     private Outcome appendOne(AppendRequest request, TopicPartition topicPartition, MemoryRecords records) {
         try {
-            Partition partition = partitions.require(topicPartition);
-            traffic.produceRequested(topicPartition.topic());
+            if (exists(topicPartition)) {
+                traffic.produceRequested(topicPartition.topic());
+            }
             if (!request.internalTopicsAllowed() && Topic.isInternal(topicPartition.topic())) {
                 throw new InvalidTopicException(
                         "Topic " + topicPartition.topic() + " is internal: clients may not write to it");
             }
+            Partition partition = partitions.require(topicPartition);
             VerificationGuard guard = request.guards().getOrDefault(topicPartition, VerificationGuard.SENTINEL);
             Partition.Appended appended =
                     partition.appendAsLeader(records, request.origin(), request.requiredAcks(), guard);
@@ -190,6 +194,12 @@ public final class Appends {
             LOG.error("Appending to {} failed", topicPartition, e);
             return refused(topicPartition, e);
         }
+    }
+
+    /** Whether the partition is known in the cluster, with or without a replica here. */
+    public boolean exists(TopicPartition partition) {
+        return partitions.find(partition).isPresent()
+                || partitions.missingError(partition) != Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     private void count(String topic, MemoryRecords records, LogAppendInfo info) {
@@ -218,9 +228,10 @@ public final class Appends {
 
     private Outcome refused(TopicPartition topicPartition, Throwable cause) {
         AppendFailure failure = AppendFailure.of(cause);
-        if (!ORDINARY.contains(failure.error())) {
-            traffic.produceFailed(topicPartition.topic());
+        if (ORDINARY.contains(failure.error())) {
+            return new Outcome(new PartitionResponse(failure.error(), failure.message()), Optional.empty(), false);
         }
+        traffic.produceFailed(topicPartition.topic());
         long logStart = partitions
                 .find(topicPartition)
                 .flatMap(Partition::log)

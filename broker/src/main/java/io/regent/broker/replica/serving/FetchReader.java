@@ -74,7 +74,7 @@ public final class FetchReader {
         int bytesLeft = params.maxBytes;
         boolean minOneMessage = !params.hardMaxBytesLimit();
         for (Map.Entry<TopicIdPartition, FetchRequest.PartitionData> entry : wanted.entrySet()) {
-            int maxBytes = Math.min(entry.getValue().maxBytes, bytesLeft);
+            int maxBytes = Math.max(0, Math.min(entry.getValue().maxBytes, bytesLeft));
             PartitionRead read = readOne(
                     params,
                     entry.getKey(),

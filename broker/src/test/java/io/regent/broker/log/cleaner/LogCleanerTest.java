@@ -15,6 +15,7 @@ import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -167,6 +170,29 @@ class LogCleanerTest {
         assertThat(keysAndOffsets(log)).containsExactly("b@1", "c@3", "a@4");
         assertThat(log.logEndOffset()).isEqualTo(5);
         assertThat(temp.resolve("cleaner-offset-checkpoint")).hasContent("0\n1\n__consumer_offsets 0 5");
+    }
+
+    @Test
+    void beansShowTheLastPassAndTheTimeSinceIt() throws Exception {
+        brokerConfig.put("log.cleaner.enable", "true");
+        brokerConfig.put("log.cleaner.backoff.ms", "3600000");
+        PartitionLog log = open();
+        for (int number = 0; number < 4; number++) {
+            append(log, batch(record("a", "1")));
+        }
+        rollAndCommit(log);
+
+        assertThat(manager.cleaner().cleanDirtiest()).isTrue();
+        time.sleep(700);
+
+        assertThat(gauge("LogCleaner,name=cleaner-recopy-percent")).isEqualTo(25L);
+        assertThat(gauge("LogCleanerManager,name=max-dirty-percent")).isEqualTo(100L);
+        assertThat(gauge("LogCleanerManager,name=time-since-last-run-ms")).isEqualTo(700L);
+    }
+
+    private static Object gauge(String name) throws JMException {
+        return ManagementFactory.getPlatformMBeanServer()
+                .getAttribute(new ObjectName("kafka.log:type=" + name), "Value");
     }
 
     @Test

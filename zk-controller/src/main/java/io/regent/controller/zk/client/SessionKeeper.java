@@ -33,6 +33,9 @@ final class SessionKeeper {
 
         /** ZooKeeper has ended the session. */
         void expired();
+
+        /** A call has succeeded. */
+        void answered(long latencyMs);
     }
 
     private final ZkSettings settings;
@@ -58,7 +61,7 @@ final class SessionKeeper {
         this.settings = settings;
         this.thread = thread;
         this.listener = listener;
-        this.handle = new ZooKeeperHandle(thread);
+        this.handle = new ZooKeeperHandle(thread, listener::answered);
         this.clientLimitMs = settings.sessionTimeoutMs() * 4L / 3;
         this.maxLoginDelayMs = settings.sessionTimeoutMs() * 2L;
         open(SessionClient.NEW_SESSION, SessionClient.NO_PASSWORD);

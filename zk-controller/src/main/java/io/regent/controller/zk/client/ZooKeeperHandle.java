@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
@@ -28,10 +30,12 @@ final class ZooKeeperHandle implements ZkHandle {
 
     volatile SessionClient zooKeeper;
     private final Executor thread;
+    private final LongConsumer latenciesMs;
     private volatile OneShotWatches oneShotWatches;
 
     /** {@link #use} must be called before anything else. */
-    ZooKeeperHandle(Executor thread) {
+    ZooKeeperHandle(Executor thread, LongConsumer latenciesMs) {
+        this.latenciesMs = latenciesMs;
         this.thread = thread;
     }
 
@@ -48,7 +52,7 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<Optional<Znode>> read(String path) {
-        CompletableFuture<Optional<Znode>> future = new CompletableFuture<>();
+        CompletableFuture<Optional<Znode>> future = timedCall();
         zooKeeper.getData(
                 path,
                 false,
@@ -88,7 +92,7 @@ final class ZooKeeperHandle implements ZkHandle {
     }
 
     private CompletableFuture<List<Optional<Znode>>> readAtOnce(List<String> paths) {
-        CompletableFuture<List<Optional<Znode>>> future = new CompletableFuture<>();
+        CompletableFuture<List<Optional<Znode>>> future = timedCall();
         zooKeeper.multi(
                 paths.stream().map(Op::getData).toList(),
                 (rc, p, ctx, results) -> {
@@ -123,7 +127,7 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<List<String>> children(String path) {
-        CompletableFuture<List<String>> future = new CompletableFuture<>();
+        CompletableFuture<List<String>> future = timedCall();
         zooKeeper.getChildren(
                 path,
                 false,
@@ -140,7 +144,7 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<List<OpResult>> multi(List<Op> ops) {
-        CompletableFuture<List<OpResult>> future = new CompletableFuture<>();
+        CompletableFuture<List<OpResult>> future = timedCall();
         zooKeeper.multi(
                 ops,
                 (rc, p, ctx, results) -> {
@@ -172,7 +176,7 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<String> create(String path, byte[] data, CreateMode mode) {
-        CompletableFuture<String> future = new CompletableFuture<>();
+        CompletableFuture<String> future = timedCall();
         zooKeeper.create(
                 path,
                 data,
@@ -185,7 +189,7 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<Integer> set(String path, byte[] data, int expectedVersion) {
-        CompletableFuture<Integer> future = new CompletableFuture<>();
+        CompletableFuture<Integer> future = timedCall();
         zooKeeper.setData(
                 path,
                 data,
@@ -197,7 +201,7 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<Void> watch(String path, AddWatchMode mode, Watcher watcher) {
-        CompletableFuture<Void> future = new CompletableFuture<>();
+        CompletableFuture<Void> future = timedCall();
         if (zooKeeper.servers().isOld()) {
             watchWithoutPersistence(path, mode, watcher, future);
             return future;
@@ -230,7 +234,7 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<Void> unwatch(String path) {
-        CompletableFuture<Void> future = new CompletableFuture<>();
+        CompletableFuture<Void> future = timedCall();
         // Removing a single watcher only has an effect in the client: the server would go on sending events.
         zooKeeper.removeAllWatches(
                 path, WatcherType.Any, false, (rc, p, ctx) -> settle(future, rc, path, () -> null), null);
@@ -239,9 +243,21 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<Void> sync(String path) {
-        CompletableFuture<Void> future = new CompletableFuture<>();
+        CompletableFuture<Void> future = timedCall();
         zooKeeper.sync(path, (rc, p, ctx) -> settle(future, rc, path, () -> null), null);
         return future;
+    }
+
+    private <T> CompletableFuture<T> timedCall() {
+        long startNs = System.nanoTime();
+        return new CompletableFuture<>() {
+            // A dependent stage would run after the caller's own, and count their time too.
+            @Override
+            public boolean complete(T result) {
+                latenciesMs.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
+                return super.complete(result);
+            }
+        };
     }
 
     private <T> void settle(CompletableFuture<T> future, int rc, String path, Supplier<T> result) {

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
 
     private volatile String stateName = "CONNECTING";
     private volatile boolean closed;
+    private volatile LongConsumer latenciesMs = latencyMs -> {};
 
     /**
      * @param name identifies the node in names of threads
@@ -100,7 +102,12 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         }
     }
 
-    /** The session as {@code SessionExpireListener,name=SessionState} shows it. Any thread. */
+    /** Reports how long each successful call takes from now on. Any thread. */
+    public void timeCalls(LongConsumer latenciesMs) {
+        this.latenciesMs = latenciesMs;
+    }
+
+    /** The last event of the session, by ZooKeeper's name for it. Any thread. */
     public String stateName() {
         return stateName;
     }
@@ -191,6 +198,11 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     }
 
     private final class Observer implements SessionKeeper.Listener {
+        @Override
+        public void answered(long latencyMs) {
+            latenciesMs.accept(latencyMs);
+        }
+
         @Override
         public void connected() {
             connected = true;

@@ -4,7 +4,6 @@ import static io.regent.it.KafkaTool.CONFIGS;
 import static io.regent.it.KafkaTool.ELECTION;
 import static io.regent.it.KafkaTool.REASSIGN;
 import static io.regent.it.KafkaTool.TOPICS;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.PeerProcess.Result;
 import java.nio.file.Path;
@@ -24,24 +23,11 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka's tools print the same whether Regent or Apache Kafka is the controller of Apache Kafka brokers. */
-@Timeout(ItCluster.TEST_LIMIT_S)
-@Tag("long")
-class SameOutputIT {
-
-    private static final int REGENT = 1;
-    private static final int KAFKA = 2;
-    private static final int OTHER_KAFKA = 3;
-
-    @AutoClose
-    private static MixedCluster cluster;
+/** What an operator does with Kafka's tools on a cluster of three brokers. One thread. */
+final class ToolScript {
+    private final ItCluster cluster;
+    private final Path directory;
 
     /**
      * A run of a tool. It is repeated until the output has the awaited text, which must not occur before the broker has received
@@ -49,17 +35,14 @@ class SameOutputIT {
      */
     private record Step(String awaited, KafkaTool tool, String arguments) {}
 
-    @TempDir
-    private Path directory;
-
-    @BeforeAll
-    static void startCluster() throws Exception {
-        cluster = MixedCluster.startWithController(
-                REGENT, 3, new MixedLauncher().kafka("kafka-3.9", KAFKA, OTHER_KAFKA), Map.of());
+    /** @param directory for reassignment plans */
+    ToolScript(ItCluster cluster, Path directory) {
+        this.cluster = cluster;
+        this.directory = directory;
     }
 
-    @Test
-    void kafkasToolsPrintTheSameUnderEitherController() throws Exception {
+    /** Runs all tools, and returns what they print. */
+    String run() throws Exception {
         String plan = plan("plan", "tooled", "2,1");
         String unknown = plan("unknown", "tooled", "2,9");
         String slow = plan("slow", "slow", "2,1");
@@ -95,13 +78,7 @@ class SameOutputIT {
                 new Step("does not exist as expected", TOPICS, "--delete --topic tooled"));
 
         createSlowTopic();
-        String underRegent = outputOf(script);
-        assertThat(cluster.nodes().controller().brokerId()).isEqualTo(REGENT);
-        cluster.electController(KAFKA);
-        createSlowTopic();
-        String underKafka = outputOf(script);
-
-        assertThat(underRegent).isEqualTo(underKafka);
+        return outputOf(script);
     }
 
     /** Writes a reassignment plan, and returns the option for it. */
@@ -114,13 +91,13 @@ class SameOutputIT {
      * Creates a topic with 16 MB of records and a replication throttle of 1 byte a second. Replicas out of sync then get one
      * fetch of a megabyte in each quota window, so that a reassignment lasts longer than all steps.
      */
-    private static void createSlowTopic() throws Exception {
-        NewTopic slow = ItCluster.placed("slow", List.of(List.of(OTHER_KAFKA, KAFKA)))
+    private void createSlowTopic() throws Exception {
+        NewTopic slow = ItCluster.placed("slow", List.of(List.of(3, 2)))
                 .configs(Map.of("leader.replication.throttled.replicas", "*"));
         AlterConfigOp crawl =
                 new AlterConfigOp(new ConfigEntry("leader.replication.throttled.rate", "1"), AlterConfigOp.OpType.SET);
-        try (Admin admin = cluster.nodes().admin()) {
-            for (int broker : List.of(KAFKA, OTHER_KAFKA)) {
+        try (Admin admin = cluster.admin()) {
+            for (int broker : List.of(2, 3)) {
                 admin.incrementalAlterConfigs(Map.of(
                                 new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)),
                                 List.of(crawl)))
@@ -128,13 +105,11 @@ class SameOutputIT {
                         .get();
             }
         }
-        // The earlier topic of this name may still be in deletion.
-        cluster.nodes().awaitDeleted("slow");
+
         // Wait until the leader has received its role: if it refuses the first batch but accepts the next one, an
         // idempotent producer retries forever.
-        cluster.nodes().create(slow);
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", cluster.nodes().bootstrap());
+        cluster.create(slow);
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap());
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             for (int i = 0; i < 256; i++) {
@@ -146,13 +121,14 @@ class SameOutputIT {
         }
     }
 
-    /** The output of all tools, without topic ids, which differ, and without stack traces. */
-    private static String outputOf(List<Step> script) throws Exception {
+    /** The output of all tools, without addresses and topic ids, which differ, and without stack traces. */
+    private String outputOf(List<Step> script) throws Exception {
         StringBuilder printed = new StringBuilder();
         for (Step step : script) {
             printed.append(step.arguments()).append('\n').append(outputOf(step));
         }
         return printed.toString()
+                .replace(cluster.bootstrap(), "*")
                 .lines()
                 .filter(line -> !line.startsWith("\tat ") && !line.startsWith("log4j:"))
                 .map(line -> line.replaceAll("TopicId: \\S+", "TopicId: *"))
@@ -160,14 +136,14 @@ class SameOutputIT {
     }
 
     /** Runs a tool until it prints the awaited text, as brokers receive a change one after the other. */
-    private static String outputOf(Step step) throws Exception {
+    private String outputOf(Step step) throws Exception {
         return Awaitility.await(step.toString())
                 .pollDelay(Duration.ZERO)
                 .atMost(ItCluster.TIMEOUT)
                 .until(
                         () -> {
-                            Result result = step.tool()
-                                    .run(cluster.nodes(), step.arguments().split(" "));
+                            Result result =
+                                    step.tool().run(cluster, step.arguments().split(" "));
                             return result.output() + "exit " + result.exitCode() + "\n";
                         },
                         output -> output.contains(step.awaited()));

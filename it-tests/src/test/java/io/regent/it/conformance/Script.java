@@ -1,0 +1,144 @@
+package io.regent.it.conformance;
+
+import com.google.common.base.Splitter;
+import com.google.common.io.Resources;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The requests of a file in {@code resources/conformance}. {@code docs/conformance.md} describes the format. */
+public final class Script {
+    private static final Pattern TITLE = Pattern.compile("(.+?)(?: v(\\d+)(?:\\+|-(\\d+)))?");
+    private static final Pattern REQUEST = Pattern.compile("(\\w+)(?: v(\\d+))? @(\\d+) ?(.*)");
+    private static final Pattern ALTERNATIVES = Pattern.compile("<([^<>]*)>");
+    private static final String LET = "let ";
+
+    private final Map<ApiKeys, String> defaults = new EnumMap<>(ApiKeys.class);
+    private final List<Step> steps = new ArrayList<>();
+
+    public Script(String name) {
+        for (String line : lines(text("defaults"))) {
+            defaults.put(apiOf(line), line.substring(line.indexOf(' ')) + ",");
+        }
+        Splitter.on("\n= ")
+                .splitToStream(text(name))
+                .map(Script::lines)
+                .filter(lines -> !lines.isEmpty())
+                .forEach(lines -> addCase(lines.getFirst(), lines.subList(1, lines.size())));
+    }
+
+    List<Step> steps() {
+        return steps;
+    }
+
+    public boolean sends(ApiKeys api, short version) {
+        return steps.stream().anyMatch(step -> step.api() == api && step.version() == version);
+    }
+
+    private void addCase(String heading, List<String> lines) {
+        Matcher title = matched(TITLE, heading);
+        int newest = lines.stream()
+                .flatMap(line -> alternatives(line).stream())
+                .filter(line -> !line.startsWith(LET) && matched(REQUEST, line).group(2) == null)
+                .mapToInt(line -> apiOf(line).latestVersion(false))
+                .max()
+                .orElse(0);
+        for (int version = number(title.group(2), newest); version <= number(title.group(3), newest); version++) {
+            StringBuilder common = new StringBuilder();
+            for (String written : lines) {
+                String line = written.replace("$v", Integer.toString(version));
+                if (line.startsWith(LET)) {
+                    common.append(line.substring(LET.length())).append(',');
+                    continue;
+                }
+                for (String request : alternatives(line)) {
+                    addRequest(title.group(1), version, common.toString(), request);
+                }
+            }
+        }
+    }
+
+    private void addRequest(String title, int versionOfCase, String common, String line) {
+        List<String> parts = Splitter.on(" ; ").splitToList(line);
+        Matcher request = matched(REQUEST, parts.getFirst());
+        ApiKeys api = apiOf(line);
+        short version = (short) number(request.group(2), Math.min(versionOfCase, api.latestVersion(false)));
+        Map<String, String> clauses = parts.stream()
+                .skip(1)
+                .collect(Collectors.toMap(
+                        Script::firstWord,
+                        clause -> clause.substring(firstWord(clause).length())));
+        request.group(3)
+                .chars()
+                .map(Character::getNumericValue)
+                .forEach(broker -> steps.add(new Step(
+                        title,
+                        api,
+                        version,
+                        broker,
+                        defaults.getOrDefault(api, "") + common,
+                        request.group(4),
+                        clauses)));
+    }
+
+    private static List<String> alternatives(String line) {
+        Matcher choice = ALTERNATIVES.matcher(line);
+        if (!choice.find()) {
+            return List.of(line);
+        }
+        return Splitter.on('|')
+                .splitToStream(choice.group(1))
+                .flatMap(one ->
+                        alternatives(line.substring(0, choice.start()) + one + line.substring(choice.end())).stream())
+                .toList();
+    }
+
+    private static ApiKeys apiOf(String line) {
+        String name = firstWord(line);
+        return Stream.of(ApiKeys.values())
+                .filter(api -> api.name.equals(name))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException("there is no such request: " + line));
+    }
+
+    private static String firstWord(String text) {
+        return text.split(" ", 2)[0];
+    }
+
+    private static int number(String digits, int otherwise) {
+        return digits == null ? otherwise : Integer.parseInt(digits);
+    }
+
+    private static Matcher matched(Pattern pattern, String line) {
+        Matcher matcher = pattern.matcher(line);
+        if (!matcher.matches()) {
+            throw new IllegalArgumentException("cannot read this line: " + line);
+        }
+        return matcher;
+    }
+
+    private static List<String> lines(String text) {
+        return text.replaceAll("\n +", " ")
+                .lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+    }
+
+    private static String text(String name) {
+        try {
+            return "\n"
+                    + Resources.toString(Resources.getResource("conformance/" + name + ".txt"), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.regent.it.conformance;
+
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+
+/** A connection to a broker that sends whatever it is given. One thread at a time. */
+final class Wire implements AutoCloseable {
+
+    private final Socket socket;
+    private RequestHeader sent;
+
+    Wire(int port, Duration timeout) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout((int) timeout.toMillis());
+        socket.setTcpNoDelay(true);
+    }
+
+    void send(ApiKeys api, short version, Struct body) throws IOException {
+        sent = new RequestHeader(api, version, "conformance", sent == null ? 0 : sent.correlationId() + 1);
+        ByteBuffer header = MessageUtil.toByteBuffer(sent.data(), sent.headerVersion());
+        int size = header.remaining() + body.sizeOf();
+        ByteBuffer frame =
+                ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(header);
+        body.writeTo(frame);
+        socket.getOutputStream().write(frame.array());
+    }
+
+    /** The response to the last request; empty if the broker has closed the connection instead. */
+    Optional<ApiMessage> receive() throws IOException {
+        try {
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            byte[] frame = new byte[in.readInt()];
+            in.readFully(frame);
+            return Optional.of(
+                    AbstractResponse.parseResponse(ByteBuffer.wrap(frame), sent).data());
+        } catch (EOFException | SocketException closed) {
+            close();
+            return Optional.empty();
+        } catch (SocketTimeoutException unanswered) {
+            close();
+            throw unanswered;
+        }
+    }
+
+    /** Whether the broker still answers, and has sent nothing else before. */
+    boolean isServed() throws IOException {
+        send(ApiKeys.API_VERSIONS, (short) 0, new Struct(ApiVersionsRequestData.SCHEMA_0));
+        return receive().isPresent();
+    }
+
+    boolean isClosed() {
+        return socket.isClosed();
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

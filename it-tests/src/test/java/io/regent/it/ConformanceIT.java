@@ -149,6 +149,12 @@ class ConformanceIT {
 
     @Test
     @Order(6)
+    void allKeysAreDescribedAndChangedTheSame() throws Exception {
+        assertSameAnswers("keys");
+    }
+
+    @Test
+    @Order(7)
     void everyListedDifferenceWasSeen() {
         assertThat(known.unneeded()).isEmpty();
     }

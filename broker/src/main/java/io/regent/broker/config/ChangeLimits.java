@@ -23,6 +23,10 @@ final class ChangeLimits {
             ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG,
             CleanerConfig.LOG_CLEANER_THREADS_PROP);
 
+    /** With 0, no client could connect to take the change back. */
+    private static final List<String> CONNECTIONS = List.of(
+            SocketServerConfigs.MAX_CONNECTIONS_CONFIG, SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG);
+
     private static final long UNLIMITED = -1;
 
     private ChangeLimits() {}
@@ -30,8 +34,7 @@ final class ChangeLimits {
     /** @throws ConfigException naming the key */
     static void check(AbstractConfig now, AbstractConfig next) {
         THREADS.forEach(key -> checkThreads(key, now.getInt(key), next.getInt(key)));
-        String rate = SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG;
-        checkLimit(rate, rate, now, next);
+        CONNECTIONS.forEach(key -> checkLimit(key, key, now, next));
         next.originals()
                 .keySet()
                 .forEach(key -> ListenerKey.parse(key)

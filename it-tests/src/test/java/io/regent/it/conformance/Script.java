@@ -30,7 +30,7 @@ public final class Script {
             defaults.put(apiOf(line), line.substring(line.indexOf(' ')) + ",");
         }
         Splitter.on("\n= ")
-                .splitToStream(text(name))
+                .splitToStream(AllKeys.fillIn(text(name)))
                 .map(Script::lines)
                 .filter(lines -> !lines.isEmpty())
                 .forEach(lines -> addCase(lines.getFirst(), lines.subList(1, lines.size())));

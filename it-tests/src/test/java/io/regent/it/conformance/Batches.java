@@ -12,7 +12,7 @@ import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
 
-/** The records of a Produce request, good or damaged, as a script describes them. Pure functions. */
+/** The records of a Produce request, good or damaged, as a script describes them. Stateless. */
 final class Batches {
     private static final long FIRST_TIMESTAMP = 1_000;
 
@@ -37,6 +37,8 @@ final class Batches {
             return MemoryRecords.withEndTransactionMarker(
                     producer, epoch, new EndTransactionMarker(ControlRecordType.COMMIT, 0));
         }
+        // Brokers forget a producer whose records are old, at a moment of their choice.
+        long timestamp = producer == RecordBatch.NO_PRODUCER_ID ? FIRST_TIMESTAMP : System.currentTimeMillis();
         long baseOffset = wanted.path("baseOffset").asLong();
         MemoryRecordsBuilder builder = MemoryRecords.builder(
                 ByteBuffer.allocate(1024),
@@ -53,7 +55,7 @@ final class Batches {
         for (long number = 0; number < wanted.path("count").asInt(1); number++) {
             builder.appendWithOffset(
                     baseOffset + number * wanted.path("offsetStep").asInt(1),
-                    wanted.path("timestamp").asLong(FIRST_TIMESTAMP) + number,
+                    wanted.path("timestamp").asLong(timestamp) + number,
                     wanted.path("key").isNull() ? null : Utils.utf8("key" + number),
                     Utils.utf8("v".repeat(wanted.path("size").asInt(5))));
         }

@@ -30,6 +30,7 @@
     <module>it-tests/peers/streams-3.9</module>
     <module>it-tests/peers/kafka-3.0</module>
     <module>it-tests/peers/clients-4</module>
+    <module>it-tests/peers/clients-old</module>
     <module>it-tests</module>
   </modules>
 

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.it.PeerProcess.Result;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -111,14 +109,7 @@ class ClientsIT {
 
     /** Runs a script with the cluster's address as its first argument. It has to succeed; returns its output. */
     private static String kafkajs(String script, String... arguments) throws Exception {
-        assumeTrue(PeerProcess.isInstalled("node") && PeerProcess.isInstalled("npm"), "node is not installed");
-        Path modules = Path.of("target", "kafkajs");
-        Files.createDirectories(modules);
-        Result installed = PeerProcess.run(
-                List.of("npm", "install", "--silent", "--prefix", modules.toString(), "kafkajs@2.2.4"), "");
-        assumeTrue(installed.exitCode() == 0, "kafkajs cannot be installed: " + installed.output());
-        Path copy = modules.resolve(script);
-        Files.copy(Path.of("src", "test", "resources", script), copy, StandardCopyOption.REPLACE_EXISTING);
+        Path copy = KafkaJs.install(script);
         List<String> command = new ArrayList<>(List.of("node", copy.toString(), cluster.bootstrap()));
         command.addAll(List.of(arguments));
         return PeerProcess.run(command, "").succeeded();

@@ -1,0 +1,37 @@
+package io.regent.it;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+
+/** Prepares the scripts that use kafkajs. A test that needs one is skipped where kafkajs cannot be had. */
+final class KafkaJs {
+    private KafkaJs() {}
+
+    /** Returns a copy of the script, in a place where it finds kafkajs. */
+    static Path install(String script) throws IOException, InterruptedException {
+        assumeTrue(PeerProcess.isInstalled("node") && PeerProcess.isInstalled("npm"), "node is not installed");
+        // One for each script: two JVMs run tests side by side.
+        Path modules = Files.createDirectories(Path.of("target", "node", script));
+        PeerProcess.Result installed = PeerProcess.run(
+                List.of(
+                        "npm",
+                        "install",
+                        "--silent",
+                        "--prefer-offline",
+                        "--no-audit",
+                        "--prefix",
+                        modules.toString(),
+                        "kafkajs@2.2.4"),
+                "");
+        assumeTrue(installed.exitCode() == 0, "kafkajs cannot be installed: " + installed.output());
+        return Files.copy(
+                Path.of("src", "test", "resources", script),
+                modules.resolve(script),
+                StandardCopyOption.REPLACE_EXISTING);
+    }
+}

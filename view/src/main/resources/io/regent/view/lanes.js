@@ -1,4 +1,4 @@
-// Draws what happened to several things over the same time: one lane for each, as in the live page and in reports of drills.
+// Draws what happened to several things over the same time: one lane for each.
 'use strict';
 
 const SVG = 'http://www.w3.org/2000/svg';

@@ -29,7 +29,12 @@ final class Exposition {
      * @param labels of {@link #labels}
      */
     void add(String name, MetricType type, String help, String labels, Number value) {
-        add(name, "", type, help, labels, value);
+        // promtool objects to this unit in a name.
+        if (name.endsWith("_ms")) {
+            add(name.replaceFirst("_ms$", "_seconds"), "", type, help, labels, value.doubleValue() / 1e3);
+        } else {
+            add(name, "", type, help, labels, value);
+        }
     }
 
     /** @param suffix follows the name, as {@code _count} does in a summary */

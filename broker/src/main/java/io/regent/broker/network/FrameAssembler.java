@@ -2,7 +2,8 @@ package io.regent.broker.network;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.network.InvalidReceiveException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -11,12 +12,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Cuts the byte stream of one connection into frames: a size of four bytes, then as many bytes.
  *
  * <p>Confined to the connection's event loop. A frame is copied to the heap, so records parsed from it stay valid as
- * long as they are referenced. The array grows with the bytes received, to at most twice their number, so a client
- * cannot make the broker allocate memory by announcing a large size.
+ * long as they are referenced. Until it is complete, its bytes are kept in blocks of at most twice their
+ * number, so a client cannot make the broker allocate memory by announcing a large size.
  */
 final class FrameAssembler {
     private static final int SIZE_BYTES = Integer.BYTES;
-    private static final byte[] EMPTY = {};
+    /** One socket read. A single array that grows would leave garbage, and take whole regions of the heap. */
+    private static final int BLOCK_BYTES = 64 * 1024;
 
     /** No network cuts a frame into pieces of less. */
     private static final int TINY_PIECE_BYTES = 64;
@@ -24,9 +26,10 @@ final class FrameAssembler {
     private static final int MAX_TINY_PIECES = 16;
 
     private final int maxFrameBytes;
+    private final List<ByteBuffer> blocks = new ArrayList<>();
     private int sizeBytesSeen;
     private int size;
-    private byte[] frame = EMPTY;
+    private int bufferedBytes;
     private int filled;
     private int tinyPieces;
 
@@ -45,23 +48,23 @@ final class FrameAssembler {
         if (sizeBytesSeen < SIZE_BYTES && !readSize(in)) {
             return null;
         }
-        int arrived = Math.min(size - filled, in.readableBytes());
-        ensureRoomFor(arrived);
-        in.readBytes(frame, filled, arrived);
-        filled += arrived;
-        if (filled < size) {
+        if (in.readableBytes() < size - filled) {
+            keep(in);
             return null;
         }
-        ByteBuffer complete = ByteBuffer.wrap(frame, 0, size);
+        ByteBuffer complete = ByteBuffer.allocate(size);
+        blocks.forEach(block -> complete.put(block.flip()));
+        in.readBytes(complete.array(), filled, size - filled);
         discard();
-        return complete;
+        return complete.rewind();
     }
 
     /** Forgets the unfinished frame. */
     void discard() {
         sizeBytesSeen = 0;
         size = 0;
-        frame = EMPTY;
+        blocks.clear();
+        bufferedBytes = 0;
         filled = 0;
         tinyPieces = 0;
     }
@@ -77,7 +80,7 @@ final class FrameAssembler {
 
     /** Heap that the unfinished frame takes. */
     int bufferedBytes() {
-        return frame.length;
+        return bufferedBytes;
     }
 
     /** The size that the unfinished frame will have. */
@@ -87,7 +90,7 @@ final class FrameAssembler {
 
     /** The api key of the unfinished frame, if it has arrived and is one. */
     Optional<ApiKeys> apiKey() {
-        int id = filled < Short.BYTES ? -1 : ByteBuffer.wrap(frame).getShort();
+        int id = filled < Short.BYTES ? -1 : blocks.getFirst().getShort(0);
         return ApiKeys.hasId(id) ? Optional.of(ApiKeys.forId(id)) : Optional.empty();
     }
 
@@ -114,11 +117,20 @@ final class FrameAssembler {
         return true;
     }
 
-    private void ensureRoomFor(int arrived) {
-        int needed = filled + arrived;
-        if (needed > frame.length) {
-            long grown = Math.max(needed, 2L * filled);
-            frame = Arrays.copyOf(frame, (int) Math.min(size, grown));
+    private void keep(ByteBuf in) {
+        while (in.isReadable()) {
+            if (filled == bufferedBytes) {
+                // The first block has room for the api key.
+                int bytes = Math.min(
+                        size - filled, Math.clamp(Math.max(in.readableBytes(), filled), Short.BYTES, BLOCK_BYTES));
+                blocks.add(ByteBuffer.allocate(bytes));
+                bufferedBytes += bytes;
+            }
+            ByteBuffer block = blocks.getLast();
+            int taken = Math.min(block.remaining(), in.readableBytes());
+            in.readBytes(block.array(), block.arrayOffset() + block.position(), taken);
+            block.position(block.position() + taken);
+            filled += taken;
         }
     }
 }

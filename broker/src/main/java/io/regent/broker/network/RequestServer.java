@@ -42,7 +42,7 @@ public final class RequestServer implements AutoCloseable {
      */
     private static final int ALLOCATOR_MAX_ORDER = 6;
 
-    /** A quarter, since a frame's array is copied as it grows and may for a moment take nearly twice its size. */
+    /** A quarter, since a frame is copied when it is complete, and for a moment takes twice its size. */
     private static final int TRANSFERS_SHARE_OF_HEAP = 4;
 
     private final SocketTransport transport;

@@ -126,7 +126,10 @@ class SocketPeerWatchTest {
         again.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0});
         assertThat(next()).isEqualTo(new PeerWatch.Revived(2, 77));
 
+        // The first heartbeat loads Kafka's classes. After those seconds one closed connection would be no evidence.
+        Socket second = server.accept();
         server.close();
+        second.close();
         again.close();
         assertThat(next()).isInstanceOf(PeerWatch.Dead.class);
     }

@@ -48,8 +48,8 @@ class HungNodeIT {
             int hung = before.brokerId();
             createLedBy(cluster, hung);
             try (AckedLoad load = new AckedLoad(cluster.bootstrap(), TOPIC)) {
-                load.awaitMore(100);
-
+                // Long enough for every node to have answered the others once.
+                load.awaitMore(500);
                 cluster.signal(hung, Signal.STOP);
                 try {
                     Awaitility.await("another controller and other leaders")

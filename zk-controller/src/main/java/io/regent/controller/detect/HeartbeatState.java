@@ -57,8 +57,9 @@ record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waiting
         return since.isPresent() ? OptionalLong.of(nowMs) : since;
     }
 
+    /** The first one is due at once: until it is answered, the peer cannot become silent. */
     boolean isHeartbeatDue(long nowMs, long timeoutMs) {
-        return waitingMs.isEmpty() && nowMs - answeredMs >= timeoutMs / REST_DIVISOR;
+        return waitingMs.isEmpty() && (!hasAnswered || nowMs - answeredMs >= timeoutMs / REST_DIVISOR);
     }
 
     boolean needsSecondConnection(long nowMs, long timeoutMs) {

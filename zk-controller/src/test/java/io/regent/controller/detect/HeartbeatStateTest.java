@@ -13,6 +13,11 @@ class HeartbeatStateTest {
     private static final HeartbeatState WAITING = ANSWERED.waiting(500);
 
     @Test
+    void theFirstHeartbeatIsDueAtOnce() {
+        assertThat(HeartbeatState.atStart(100).isHeartbeatDue(100, TIMEOUT_MS)).isTrue();
+    }
+
+    @Test
     void theNextHeartbeatFollowsAfterAQuarterOfTheTimeout() {
         HeartbeatState state = ANSWERED.answered(100);
 

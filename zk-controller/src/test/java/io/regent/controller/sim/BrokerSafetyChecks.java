@@ -158,7 +158,10 @@ final class BrokerSafetyChecks {
         request.partitionStates().forEach(state -> {
             PartitionId partition = new PartitionId(state.topicName(), state.partitionIndex());
             named.add(partition);
-            if (state.isNew()) {
+            // A broker that started without replicas may get its first one by a reassignment.
+            if (state.isNew()
+                    || (metadata.containsKey(partition)
+                            && state.addingReplicas().contains(broker))) {
                 known.add(partition);
             }
         });

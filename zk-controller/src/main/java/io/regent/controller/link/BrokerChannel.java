@@ -3,9 +3,11 @@ package io.regent.controller.link;
 import io.regent.controller.Announcements;
 import io.regent.controller.Term;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionSet;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,7 @@ final class BrokerChannel {
     private final BrokerTransport.EventLoop eventLoop;
     private final UnansweredRequests shared;
     private final ChannelMetrics metrics;
+    private final BiConsumer<PartitionSet, ClusterImage> whenLed;
     private final Consumer<PartitionSet> whenServed;
     private final ControlResponseHandler answers;
     private final NewlyLedPartitions firstLeaders;
@@ -75,6 +78,7 @@ final class BrokerChannel {
 
     /**
      * @param shared the unanswered requests of the term, shared by all channels
+     * @param whenLed receives the new partitions that the broker leads, with an image that has them, on the event loop
      * @param whenServed receives the new partitions that the broker leads and has the metadata of, on the event loop
      */
     BrokerChannel(
@@ -83,6 +87,7 @@ final class BrokerChannel {
             BrokerTransport.EventLoop eventLoop,
             UnansweredRequests shared,
             ChannelMetrics metrics,
+            BiConsumer<PartitionSet, ClusterImage> whenLed,
             Consumer<PartitionSet> whenServed) {
         this.term = shared.term();
         this.brokerId = broker.id();
@@ -90,6 +95,7 @@ final class BrokerChannel {
         this.eventLoop = eventLoop;
         this.shared = shared;
         this.metrics = metrics;
+        this.whenLed = whenLed;
         this.whenServed = whenServed;
         this.answers = new ControlResponseHandler(term, broker, shared);
         this.firstLeaders = new NewlyLedPartitions(broker.id());
@@ -368,7 +374,11 @@ final class BrokerChannel {
             LOG.error("[{}] broker {} sent an invalid response", term, brokerId, e);
         }
         if (batch instanceof Outbox.Batch.LeaderAndIsr sent) {
-            outbox.served(firstLeaders.leaderAndIsrAnswered(sent));
+            PartitionSet led = firstLeaders.leaderAndIsrAnswered(sent);
+            if (!led.isEmpty()) {
+                outbox.served(led);
+                whenLed.accept(led, sent.image());
+            }
         } else if (batch instanceof Outbox.Batch.UpdateMetadata sent) {
             PartitionSet served = firstLeaders.updateMetadataAnswered(sent);
             if (!served.isEmpty()) {

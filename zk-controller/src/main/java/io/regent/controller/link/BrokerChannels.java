@@ -7,7 +7,9 @@ import io.regent.controller.loop.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
+import io.regent.metadata.TopicImage;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,8 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.slf4j.Logger;
@@ -101,6 +105,7 @@ public final class BrokerChannels implements BrokerLink {
                 transport.nextLoop(),
                 unanswered,
                 new ChannelMetrics(metrics, broker.id()),
+                this::led,
                 this::served);
         channels.put(broker.id(), channel);
         boolean isBroker = settings.unregistered().filter(broker::equals).isEmpty();
@@ -181,20 +186,42 @@ public final class BrokerChannels implements BrokerLink {
                 .orElse(true);
     }
 
-    /** The new partitions whose leaders are connected, so that their first LeaderAndIsr will soon be answered. */
+    /** The new partitions of each topic whose leaders are all connected, so that their first LeaderAndIsr will soon be answered. */
     private PartitionSet unserved(Announcements announcements) {
         PartitionSet created = announcements.newReplicas().partitions();
         if (created.isEmpty() || !announcements.complete().isEmpty()) {
             return PartitionSet.EMPTY;
         }
         PartitionSet.Builder unserved = PartitionSet.builder();
-        created.forEach(partition -> {
-            BrokerChannel leader = channels.get(announcements.state(partition).leader());
-            if (leader != null && leader.isReady()) {
-                unserved.add(partition);
+        created.forEachTopic((topic, numbers) -> {
+            boolean allConnected = numbers.stream()
+                    .mapToObj(number -> channels.get(
+                            announcements.state(new PartitionId(topic, number)).leader()))
+                    .allMatch(leader -> leader != null && leader.isReady());
+            if (allConnected) {
+                unserved.addAll(topic, numbers);
             }
         });
         return unserved.build();
+    }
+
+    /** These new partitions have their leader, so the other leaders of their topics may get their metadata. Any thread. */
+    private void led(PartitionSet partitions, ClusterImage image) {
+        Map<Integer, PartitionSet.Builder> byLeader = new TreeMap<>();
+        partitions.forEachTopic((topic, numbers) -> image.topic(topic).stream()
+                .flatMapToInt(BrokerChannels::leadersOf)
+                .forEach(leader -> byLeader.computeIfAbsent(leader, id -> PartitionSet.builder())
+                        .addAll(topic, numbers)));
+        synchronized (distributing) {
+            byLeader.forEach((leader, led) ->
+                    Optional.ofNullable(channels.get(leader)).ifPresent(channel -> channel.served(led.build())));
+        }
+    }
+
+    private static IntStream leadersOf(TopicImage topic) {
+        return IntStream.range(0, topic.partitionCount())
+                .map(number -> topic.state(number).leader())
+                .distinct();
     }
 
     /** The leaders of these new partitions serve them, so all other brokers may get their metadata. Any thread. */

@@ -87,7 +87,7 @@ final class PendingStates {
         });
     }
 
-    /** These partitions are not held back any longer. */
+    /** These partitions are not held back any longer, once all others of their topic are released too. */
     void release(PartitionSet partitions) {
         partitions.forEachTopic((name, numbers) -> {
             PendingTopic topic = topics.get(name);

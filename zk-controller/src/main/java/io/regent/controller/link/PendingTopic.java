@@ -16,8 +16,11 @@ final class PendingTopic {
     private final BitSet numbers = new BitSet();
     /** The partitions that are new to the broker. */
     private final BitSet newCount = new BitSet();
-    /** The partitions that are held back. */
+    /** The partitions that are held back. They go together: a producer that saw some of them would put its keys elsewhere. */
     private final BitSet held = new BitSet();
+
+    /** Those of them that were not released yet. */
+    private final BitSet awaited = new BitSet();
 
     /** The newest. */
     private ClusterImage image = ClusterImage.EMPTY;
@@ -51,9 +54,12 @@ final class PendingTopic {
         numbers.or(added);
         isNew.and(added);
         newCount.or(isNew);
-        held.andNot(added);
+        if (held.intersects(added)) {
+            release(numbers);
+        }
         isHeld.and(added);
         held.or(isHeld);
+        awaited.or(isHeld);
     }
 
     boolean isNew(int number) {
@@ -65,7 +71,10 @@ final class PendingTopic {
     }
 
     void release(BitSet released) {
-        held.andNot(released);
+        awaited.andNot(released);
+        if (awaited.isEmpty()) {
+            held.clear();
+        }
     }
 
     private void setImage(ClusterImage newest, BitSet added) {
@@ -91,6 +100,7 @@ final class PendingTopic {
         numbers.andNot(removed);
         newCount.andNot(removed);
         held.andNot(removed);
+        release(removed);
     }
 
     private ClusterImage imageOf(int number) {

@@ -452,6 +452,20 @@ class OutboxTest {
     }
 
     @Test
+    void theNewPartitionsOfATopicAreAnnouncedTogether() {
+        begun();
+        outbox.add(to1(cluster(0), PartitionSet.EMPTY, PartitionSet.of(A0, A1)), PartitionSet.of(A0, A1));
+
+        outbox.served(PartitionSet.of(A1));
+        assertThat(outbox.next()).isEmpty();
+
+        outbox.served(PartitionSet.of(A0));
+        assertThat(served(next(Outbox.Batch.UpdateMetadata.class).topics()))
+                .extracting(Served::partition)
+                .containsExactly(A0, A1);
+    }
+
+    @Test
     void newerMetadataOfANewPartitionIsNotHeldBack() {
         begun();
         outbox.add(newPartition(cluster(0), A0, false), PartitionSet.of(A0));

@@ -30,6 +30,9 @@ final class ControlledShutdownRequester {
 
     private static final long CONNECTION_CHECK_MS = 200;
 
+    /** For clients to learn of the new leaders here, and to reach them before a change of the controller competes with that. */
+    private static final long HANDOVER_MS = 300;
+
     private final int brokerId;
     private final BrokerConfig config;
     private final LongSupplier brokerEpoch;
@@ -58,9 +61,10 @@ final class ControlledShutdownRequester {
                 return false;
             }
             if (attempt()) {
+                pause(HANDOVER_MS);
                 return true;
             }
-            if (left > 1 && zookeeperConnected.getAsBoolean() && !pause()) {
+            if (left > 1 && zookeeperConnected.getAsBoolean() && !pause(config.controlledShutdownRetryBackoffMs())) {
                 return false;
             }
         }
@@ -109,9 +113,9 @@ final class ControlledShutdownRequester {
         return answer.get();
     }
 
-    private boolean pause() {
+    private static boolean pause(long pauseMs) {
         try {
-            TimeUnit.MILLISECONDS.sleep(config.controlledShutdownRetryBackoffMs());
+            TimeUnit.MILLISECONDS.sleep(pauseMs);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -67,8 +67,7 @@ final class RecordedCluster implements ClusterUnderTest {
     }
 
     private void start(Consumer<Path> zooKeeper) {
-        // A broker of this JVM shall leave its leaders behind, as if it were killed.
-        cluster.writeProperties(Map.of("controlled.shutdown.enable", "false", "regent.admin.listener", "127.0.0.1:0"));
+        cluster.writeProperties(Map.of("regent.admin.listener", "127.0.0.1:0"));
         Path properties = cluster.files().properties(NodeName.ZOOKEEPER);
         Thread.ofPlatform().daemon().name("zookeeper").start(() -> zooKeeper.accept(properties));
         Readiness readiness = new Readiness(cluster, START_TIMEOUT_MS);
@@ -110,6 +109,7 @@ final class RecordedCluster implements ClusterUnderTest {
         if (victim.id() == OTHER.brokerId()) {
             killOther();
         } else {
+            // In order, so that a controlled shutdown is recorded too.
             recorded.shutdown();
             forgetCleanShutdown();
         }

@@ -54,7 +54,7 @@ enum TrafficClass {
                 : 0;
     }
 
-    /** Whoever reaches the inter-broker listener is believed, as with the controller's requests themselves. */
+    /** Any client of the inter-broker listener is trusted, as with the controller's requests themselves. */
     static boolean isFromBroker(boolean interBrokerListener, ApiKeys key, String clientId) {
         if (!interBrokerListener || key == ApiKeys.PRODUCE) {
             return false;

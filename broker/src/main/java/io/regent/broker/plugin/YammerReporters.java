@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The reporters of {@code kafka.metrics.reporters}, which read Yammer's registry by themselves.
  *
- * <p>Their interface is in the jar of Kafka's own broker, which Regent does not have: whoever brings a reporter brings that jar, and the
+ * <p>Their interface is in the jar of Kafka's own broker, which Regent does not have: a reporter needs that jar beside it, and the
  * calls go by reflection. One that fails to start is logged and left out. Started and closed by one thread at a time.
  */
 public final class YammerReporters implements AutoCloseable {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** What the producers were told of their orders and transactions, both numbered from 0. Any thread. */
+/** The answers to the producers for their orders and transactions, both numbered from 0. Any thread. */
 final class TransferLedger {
     /** How a transaction ends. Until its commit is requested, it can only be aborted. */
     enum Outcome {

@@ -139,14 +139,15 @@ class LauncherScriptTest {
                 .isNotEqualTo(first);
     }
 
-    @Test
-    void anArchiveIsUsedOnceItExists() throws Exception {
-        Path java = java("25", release("25", "Any"));
+    @ParameterizedTest
+    @CsvSource({"21.0.5, -XX:SharedArchiveFile=", "25, -XX:AOTCache="})
+    void anArchiveIsUsedOnceItExistsWithItsProfiles(String version, String option) throws Exception {
+        Path java = java(version, release(version, "Any"));
         Path archive = Path.of(archive(run(java, "broker")));
-        assertThat(run(java, "broker")).doesNotContain("-XX:SharedArchiveFile=" + archive);
+        assertThat(run(java, "broker")).doesNotContain(option + archive);
         Files.createDirectories(archive.getParent());
         Files.createFile(archive);
-        assertThat(run(java, "broker")).contains("-XX:SharedArchiveFile=" + archive);
+        assertThat(run(java, "broker")).contains(option + archive);
     }
 
     @Test

@@ -11,8 +11,9 @@ class ClassArchiveIT {
     @Test
     void nodesStartFromAnArchiveOfTheirClasses() {
         NodeArguments.use();
+        String expected = Runtime.version().feature() >= 25 ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
         assertThat(new RegentLauncher().brokerCommand(Path.of("server.properties")))
-                .filteredOn(option -> option.startsWith("-XX:SharedArchiveFile="))
+                .filteredOn(option -> option.startsWith(expected))
                 .singleElement()
                 .satisfies(option -> assertThat(Path.of(option.substring(option.indexOf('=') + 1)))
                         .isNotEmptyFile());

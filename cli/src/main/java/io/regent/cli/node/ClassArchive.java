@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param file where it is, or would be
  */
 public record ClassArchive(Path file) {
-    private static final int FIRST_JAVA_WITH_PROFILES = 25;
+    private static final boolean HAS_PROFILES = Runtime.version().feature() >= 25;
 
     /** Archives that stay: that of this build, and some of earlier ones and of other Javas. */
     private static final int KEPT = 4;
@@ -63,7 +63,8 @@ public record ClassArchive(Path file) {
 
     /** The option for a JVM that is to start from this archive. */
     String use() {
-        return "-XX:SharedArchiveFile=" + file;
+        // With the older option a JVM loads the classes, but ignores the profiles.
+        return (HAS_PROFILES ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + file;
     }
 
     /**
@@ -87,9 +88,7 @@ public record ClassArchive(Path file) {
 
     private void recordWith(Path cluster) throws IOException {
         Path recorded = Path.of(file + "." + ProcessHandle.current().pid());
-        String store = Runtime.version().feature() >= FIRST_JAVA_WITH_PROFILES
-                ? "-XX:AOTCacheOutput=" + recorded
-                : "-XX:ArchiveClassesAtExit=" + recorded;
+        String store = HAS_PROFILES ? "-XX:AOTCacheOutput=" + recorded : "-XX:ArchiveClassesAtExit=" + recorded;
         // A heap above 32 GB, as a large machine has by default, has larger references, and the archive would fit no
         // other.
         List<String> command = RegentJvm.command(List.of("-Xmx1g", store), "warm-up", "--dir", cluster.toString());

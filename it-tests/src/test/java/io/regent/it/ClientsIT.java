@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.it.PeerProcess.Result;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of several vendors with default settings, against three brokers. */
@@ -76,6 +78,39 @@ class ClientsIT {
         String committed =
                 kcat("", "-C", "-t", "kcat-transaction", "-X", "isolation.level=read_committed", "-c", "3", "-q");
         assertThat(committed.lines()).containsExactly("one", "two", "three");
+    }
+
+    @Test
+    void librdkafkaCommitsAbortsAndIsFenced() throws Exception {
+        assertLibrdkafkaTransactions(cluster);
+    }
+
+    @Test
+    @Tag("long")
+    void librdkafkaDoesTheSameOnKafka() throws Exception {
+        try (ItCluster kafka = ItCluster.startZooKeeperFor(1, Map.of(), new MixedLauncher().kafka("kafka-3.9", 1))) {
+            kafka.restore();
+            assertLibrdkafkaTransactions(kafka);
+        }
+    }
+
+    private static void assertLibrdkafkaTransactions(ItCluster on) throws Exception {
+        assumeTrue(
+                Files.isDirectory(Path.of("/usr/lib/python3/dist-packages/confluent_kafka")),
+                "python3-confluent-kafka is not installed");
+        String topic = "librdkafka-transaction";
+        on.create(new NewTopic(topic, 1, (short) on.local().brokers().size()));
+
+        Result result = PeerProcess.run(
+                List.of("/usr/bin/python3", "src/test/resources/librdkafka-transactions.py", on.bootstrap(), topic),
+                "");
+
+        assertThat(result.succeeded().lines())
+                .contains(
+                        "refused with _FENCED, fatal: True",
+                        "read_committed: committed successor",
+                        "read_uncommitted: committed aborted fenced successor",
+                        "consumed up to 1");
     }
 
     @Test

@@ -80,6 +80,21 @@ class DrillIT {
     }
 
     @Test
+    @Tag("long")
+    void withoutNamespacesProxiesCutABrokerOff() throws Exception {
+        NodeArguments.use();
+        List<String> command = RegentJvm.command(
+                List.of("-Xmx512m", "-Dregent.no.namespaces=true"),
+                "drill",
+                "--fault=cut",
+                "--pause=1",
+                "--expect=60000");
+
+        assertThat(PeerProcess.run(command, "").succeeded())
+                .contains("connected by proxies", "leaders moved", "Nothing acknowledged was lost.");
+    }
+
+    @Test
     void aDrillThatIsKilledLeavesNoProcessAndNoClusterBehind(@TempDir Path directory) throws Exception {
         NodeArguments.use();
         List<String> command = RegentJvm.command(

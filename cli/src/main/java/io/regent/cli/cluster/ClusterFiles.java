@@ -178,7 +178,7 @@ public record ClusterFiles(Path directory) {
         properties.put("tickTime", "2000");
         properties.put("dataDir", of(server).resolve("data").toString());
         properties.put("clientPort", Integer.toString(state.portOf(server)));
-        properties.put("clientPortAddress", "127.0.0.1");
+        properties.put("clientPortAddress", state.hostOf(server));
         properties.put("maxClientCnxns", "0");
         properties.put("maxCnxns", "0");
         properties.put("admin.enableServer", "false");
@@ -198,20 +198,24 @@ public record ClusterFiles(Path directory) {
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put("process.roles", "broker,controller");
         properties.put("node.id", Integer.toString(id));
-        properties.put("listeners", listener(state, id) + ",CONTROLLER://127.0.0.1:" + controllerPorts.get(id));
+        properties.put(
+                "listeners",
+                listener(state, id) + ",CONTROLLER://" + state.hostOf(NodeName.broker(id)) + ":"
+                        + controllerPorts.get(id));
         properties.put("controller.listener.names", "CONTROLLER");
         properties.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
         properties.put(
                 "controller.quorum.voters",
                 controllerPorts.entrySet().stream()
-                        .map(voter -> voter.getKey() + "@127.0.0.1:" + voter.getValue())
+                        .map(voter -> voter.getKey() + "@" + state.hostOf(NodeName.broker(voter.getKey())) + ":"
+                                + voter.getValue())
                         .collect(Collectors.joining(",")));
         properties.putAll(commonProperties(state, id));
         return properties;
     }
 
     private static String listener(ClusterState state, int id) {
-        return "PLAINTEXT://127.0.0.1:" + state.brokerPorts().get(id);
+        return "PLAINTEXT://" + state.addressOf(NodeName.broker(id));
     }
 
     private Map<String, String> commonProperties(ClusterState state, int id) {

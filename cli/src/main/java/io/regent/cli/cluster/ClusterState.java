@@ -28,9 +28,13 @@ import java.util.stream.IntStream;
  * @param zooKeeperPorts the client ports of the ZooKeeper servers; none in KRaft mode (KIP-500)
  * @param brokerPorts broker id to listening port
  * @param processes the last process of each node that was started
+ * @param hosts the addresses of the nodes that are not at the loopback address. They last as long as one drill, and are not stored
  */
 public record ClusterState(
-        List<Integer> zooKeeperPorts, SortedMap<Integer, Integer> brokerPorts, Map<NodeName, NodeProcess> processes) {
+        List<Integer> zooKeeperPorts,
+        SortedMap<Integer, Integer> brokerPorts,
+        Map<NodeName, NodeProcess> processes,
+        Map<NodeName, String> hosts) {
     /** In place of the port: the cluster runs in KRaft mode (KIP-500). */
     public static final int NO_ZOOKEEPER = 0;
 
@@ -45,7 +49,16 @@ public record ClusterState(
         this(zooKeeperPort == NO_ZOOKEEPER ? List.of() : List.of(zooKeeperPort), brokerPorts, processes);
     }
 
+    /** A cluster at the loopback address. */
+    public ClusterState(
+            List<Integer> zooKeeperPorts,
+            SortedMap<Integer, Integer> brokerPorts,
+            Map<NodeName, NodeProcess> processes) {
+        this(zooKeeperPorts, brokerPorts, processes, Map.of());
+    }
+
     public ClusterState {
+        hosts = Map.copyOf(hosts);
         zooKeeperPorts = List.copyOf(zooKeeperPorts);
         brokerPorts = Collections.unmodifiableSortedMap(new TreeMap<>(brokerPorts));
         processes = Collections.unmodifiableMap(new LinkedHashMap<>(processes));
@@ -78,14 +91,28 @@ public record ClusterState(
 
     /** The connect string of all ZooKeeper servers. */
     public String zooKeeperConnect() {
-        return zooKeeperPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        return zooKeepers().stream().map(this::addressOf).collect(Collectors.joining(","));
     }
 
     /** A copy in which the node runs as this process. */
     public ClusterState with(NodeName node, NodeProcess process) {
         Map<NodeName, NodeProcess> changed = new LinkedHashMap<>(processes);
         changed.put(node, process);
-        return new ClusterState(zooKeeperPorts, brokerPorts, changed);
+        return new ClusterState(zooKeeperPorts, brokerPorts, changed, hosts);
+    }
+
+    /** A copy whose nodes are at these addresses. */
+    public ClusterState at(Map<NodeName, String> addresses) {
+        return new ClusterState(zooKeeperPorts, brokerPorts, processes, addresses);
+    }
+
+    public String hostOf(NodeName node) {
+        return hosts.getOrDefault(node, "127.0.0.1");
+    }
+
+    /** Host and port. */
+    String addressOf(NodeName node) {
+        return hostOf(node) + ":" + portOf(node);
     }
 
     int portOf(NodeName node) {

@@ -64,6 +64,10 @@ public final class LocalCluster {
         return nodes;
     }
 
+    public String hostOf(NodeName node) {
+        return state.hostOf(node);
+    }
+
     public int portOf(NodeName node) {
         return state.portOf(node);
     }
@@ -78,8 +82,7 @@ public final class LocalCluster {
 
     /** The {@code bootstrap.servers} of the cluster's clients. */
     public String bootstrap() {
-        return String.join(
-                ",", brokers().stream().map(node -> "127.0.0.1:" + portOf(node)).toList());
+        return String.join(",", brokers().stream().map(state::addressOf).toList());
     }
 
     public ProcessState stateOf(NodeName node) {

@@ -30,8 +30,9 @@ public final class Readiness {
     public void awaitZooKeeper() {
         cluster.state()
                 .zooKeepers()
-                .forEach(
-                        server -> await(server, () -> ZooKeeperProbe.serves(cluster.portOf(server), PROBE_TIMEOUT_MS)));
+                .forEach(server -> await(
+                        server,
+                        () -> ZooKeeperProbe.serves(cluster.hostOf(server), cluster.portOf(server), PROBE_TIMEOUT_MS)));
     }
 
     /** Waits until the metadata of each of these brokers has all of them and a controller. */
@@ -42,7 +43,8 @@ public final class Readiness {
     }
 
     private boolean knowsTheCluster(NodeName broker, List<NodeName> expected) {
-        try (BrokerProbe probe = BrokerProbe.connect("127.0.0.1", cluster.portOf(broker), PROBE_TIMEOUT_MS)) {
+        try (BrokerProbe probe =
+                BrokerProbe.connect(cluster.hostOf(broker), cluster.portOf(broker), PROBE_TIMEOUT_MS)) {
             MetadataResponse metadata = probe.metadata(List.of());
             return metadata.controller() != null
                     && expected.stream().allMatch(node -> metadata.brokersById().containsKey(node.brokerId()));

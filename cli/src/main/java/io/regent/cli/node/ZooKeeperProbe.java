@@ -1,7 +1,6 @@
 package io.regent.cli.node;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -17,20 +16,20 @@ public final class ZooKeeperProbe {
 
     private ZooKeeperProbe() {}
 
-    /** Whether the server on this loopback port answers {@code srvr} within the timeout, in any mode. */
-    public static boolean serves(int port, int timeoutMs) {
-        return answer(port, timeoutMs).contains(MODE);
+    /** Whether the server answers {@code srvr} within the timeout, in any mode. */
+    public static boolean serves(String host, int port, int timeoutMs) {
+        return answer(host, port, timeoutMs).contains(MODE);
     }
 
-    /** Whether the server on this loopback port leads its ensemble. */
-    public static boolean leads(int port, int timeoutMs) {
-        return answer(port, timeoutMs).contains(MODE + "leader");
+    /** Whether the server leads its ensemble. */
+    public static boolean leads(String host, int port, int timeoutMs) {
+        return answer(host, port, timeoutMs).contains(MODE + "leader");
     }
 
-    private static String answer(int port, int timeoutMs) {
+    private static String answer(String host, int port, int timeoutMs) {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(timeoutMs);
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), timeoutMs);
+            socket.connect(new InetSocketAddress(host, port), timeoutMs);
             socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
             byte[] reply = socket.getInputStream().readNBytes(MAX_REPLY_BYTES);
             return new String(reply, StandardCharsets.US_ASCII);

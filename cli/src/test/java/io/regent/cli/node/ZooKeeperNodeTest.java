@@ -33,7 +33,8 @@ class ZooKeeperNodeTest {
 
     @Test
     void aPortWithoutAServerDoesNotServe() throws Exception {
-        assertThat(ZooKeeperProbe.serves(FreePorts.free(1).get(0), 200)).isFalse();
+        assertThat(ZooKeeperProbe.serves("127.0.0.1", FreePorts.free(1).get(0), 200))
+                .isFalse();
     }
 
     private Map<String, String> properties() {

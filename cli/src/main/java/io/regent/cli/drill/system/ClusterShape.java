@@ -8,7 +8,7 @@ import java.util.Map;
  * @param brokers how many
  * @param zooKeepers servers of its ZooKeeper; of no meaning in KRaft mode
  * @param logDirs log directories of each broker
- * @param divisible whether nodes and clients reach each other through proxies, so that a node can be cut off
+ * @param divisible whether nodes and clients reach each other over a network from which a node can be cut off
  * @param smallDisk whether the last log directory of each broker is a small file system of its own, which can be filled
  * @param overrides settings of each broker
  * @param keep whether to keep the directory, with its logs

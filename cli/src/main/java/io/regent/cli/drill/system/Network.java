@@ -1,137 +1,46 @@
 package io.regent.cli.drill.system;
 
+import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.FreePorts;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.List;
+import io.regent.cli.cluster.LocalCluster;
+import io.regent.cli.node.NodeLauncher;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-/**
- * The connections of a local cluster, each over a {@link Link} of its own, so that one node can be cut off from the others.
- *
- * <p>A broker chooses the listener by which it reaches the others with its own inter.broker.listener.name. So each broker gets a
- * listener for each other one: at {@code FROM_2} only broker 2 connects. Brokers of Apache Kafka do the same.
- *
- * <p>One thread.
- */
-final class Network implements AutoCloseable {
-    private static final String CLIENTS = "PLAINTEXT";
-    private static final String HOST = "127.0.0.1:";
-
-    /** A link and the two nodes that it connects; {@code from} is 0 for clients, {@code to} is 0 for ZooKeeper. */
-    private record Route(int from, int to, Link link) {
-        boolean touches(int broker, boolean zooKeeperOnly) {
-            return zooKeeperOnly ? from == broker && to == 0 : from == broker || to == broker;
-        }
-    }
-
-    private final List<Route> routes = new ArrayList<>();
-    private final Map<Integer, Map<String, String>> settings = new LinkedHashMap<>();
-    private final Iterator<Integer> ports;
-
+/** The connections of a drill's own cluster, from which a broker can be cut off. One thread. */
+interface Network extends AutoCloseable {
     /**
-     * Opens a link for each pair of nodes.
+     * Network namespaces where the user may make them, and proxies elsewhere or with {@code -Dregent.no.namespaces=true}.
      *
-     * @param state the brokers' ports are those at which clients connect
      * @param controllerPorts in KRaft mode the port of each controller, by the node's id; empty with ZooKeeper
      */
-    Network(ClusterState state, SortedMap<Integer, Integer> controllerPorts) {
-        int nodes = state.brokerPorts().size();
-        this.ports =
-                free(nodes * (3 * nodes + 1 + state.zooKeeperPorts().size())).iterator();
-        state.brokerPorts().forEach((id, port) -> settings.put(id, listeners(id, port, state)));
-        settings.forEach((id, own) -> {
-            if (state.hasZooKeeper()) {
-                own.put("zookeeper.connect", zooKeepersOf(id, state.zooKeeperPorts()));
-            }
-            if (!controllerPorts.isEmpty()) {
-                own.put("listeners", own.get("listeners") + ",CONTROLLER://" + HOST + controllerPorts.get(id));
-                own.put(
-                        "listener.security.protocol.map",
-                        own.get("listener.security.protocol.map") + ",CONTROLLER:PLAINTEXT");
-                own.put("controller.quorum.voters", votersFor(id, controllerPorts));
-            }
-        });
+    static Network open(ClusterState state, SortedMap<Integer, Integer> controllerPorts) {
+        Optional<Network> namespaces = Boolean.getBoolean("regent.no.namespaces")
+                ? Optional.empty()
+                : NamespaceNetwork.open(state.brokerPorts().keySet());
+        return namespaces.orElseGet(() -> new ProxyNetwork(state, controllerPorts));
     }
 
-    private static List<Integer> free(int count) {
-        try {
-            return FreePorts.free(count);
-        } catch (IOException e) {
-            throw new CommandFailure(e.getMessage(), e);
-        }
+    /** What it is made of, for people. */
+    String name();
+
+    /** A cluster whose nodes start in this network. */
+    default LocalCluster cluster(ClusterFiles files, NodeLauncher launcher, ClusterState state) {
+        return new LocalCluster(files, launcher, state);
     }
 
-    private Map<String, String> listeners(int broker, int clientPort, ClusterState state) {
-        Map<String, String> bound = new LinkedHashMap<>();
-        Map<String, String> advertised = new LinkedHashMap<>();
-        int behind = ports.next();
-        bound.put(CLIENTS, HOST + behind);
-        advertised.put(CLIENTS, HOST + open(0, broker, clientPort, behind));
-        for (int other : state.brokerPorts().keySet()) {
-            int port = ports.next();
-            bound.put("FROM_" + other, HOST + port);
-            advertised.put("FROM_" + other, HOST + (other == broker ? port : open(other, broker, ports.next(), port)));
-        }
-        Map<String, String> own = new LinkedHashMap<>();
-        own.put("listeners", joined(bound, "://"));
-        own.put("advertised.listeners", joined(advertised, "://"));
-        own.put(
-                "listener.security.protocol.map",
-                bound.keySet().stream().map(name -> name + ":PLAINTEXT").collect(Collectors.joining(",")));
-        own.put("inter.broker.listener.name", "FROM_" + broker);
-        return own;
+    /** The settings that a broker needs in this network. */
+    default Map<String, String> settingsOf(int broker) {
+        return Map.of();
     }
 
-    private static String joined(Map<String, String> listeners, String separator) {
-        return listeners.entrySet().stream()
-                .map(listener -> listener.getKey() + separator + listener.getValue())
-                .collect(Collectors.joining(","));
-    }
+    /** Drops all that a broker and the rest send each other, or only what it and ZooKeeper do. */
+    void cut(int broker, boolean fromZooKeeperOnly);
 
-    private String zooKeepersOf(int broker, List<Integer> servers) {
-        return servers.stream()
-                .map(port -> HOST + open(broker, 0, ports.next(), port))
-                .collect(Collectors.joining(","));
-    }
-
-    private String votersFor(int node, SortedMap<Integer, Integer> controllerPorts) {
-        SortedMap<Integer, Integer> seen = new TreeMap<>(controllerPorts);
-        seen.replaceAll((id, port) -> id == node ? port : open(node, id, ports.next(), port));
-        return seen.entrySet().stream()
-                .map(voter -> voter.getKey() + "@" + HOST + voter.getValue())
-                .collect(Collectors.joining(","));
-    }
-
-    private int open(int from, int to, int port, int serverPort) {
-        routes.add(new Route(from, to, new Link(port, serverPort)));
-        return port;
-    }
-
-    /** The settings by which a broker uses its links. */
-    Map<String, String> settingsOf(int broker) {
-        return settings.get(broker);
-    }
-
-    void cut(int broker, boolean fromZooKeeperOnly) {
-        routes.stream()
-                .filter(route -> route.touches(broker, fromZooKeeperOnly))
-                .forEach(route -> route.link().cut());
-    }
-
-    void mend() {
-        routes.forEach(route -> route.link().mend());
-    }
+    /** Ends all cuts. */
+    void mend();
 
     @Override
-    public void close() {
-        routes.forEach(route -> route.link().close());
-    }
+    void close();
 }

@@ -95,7 +95,8 @@ public final class OwnCluster implements ClusterUnderTest {
         SortedMap<Integer, Integer> controllerPorts = byId(free.subList(brokers, 2 * brokers));
         return make(launcher, state, shape, controllerPorts).started(own -> {
             own.cluster.writeQuorumProperties(controllerPorts, id -> own.settings(id, shape));
-            controllerPorts.forEach((id, port) -> own.voters.add(new BrokerAddress(id, "127.0.0.1", port)));
+            controllerPorts.forEach(
+                    (id, port) -> own.voters.add(new BrokerAddress(id, own.cluster.hostOf(NodeName.broker(id)), port)));
             String clusterId = Uuid.randomUuid().toString();
             for (NodeName node : own.cluster.brokers()) {
                 own.prepareNode(node, launcher.formatCommand(own.cluster.files().properties(node), clusterId));
@@ -108,18 +109,20 @@ public final class OwnCluster implements ClusterUnderTest {
             ClusterState state,
             ClusterShape shape,
             SortedMap<Integer, Integer> controllerPorts) {
-        Optional<Network> network =
-                shape.divisible() ? Optional.of(new Network(state, controllerPorts)) : Optional.empty();
         NodeLauncher bound = new BoundLauncher(launcher);
         NodeLauncher used = shape.smallDisk() ? small(bound) : bound;
+        Optional<Network> network =
+                shape.divisible() ? Optional.of(Network.open(state, controllerPorts)) : Optional.empty();
         TemporaryDirectory directory = new TemporaryDirectory("regent-drill-");
         if (shape.keep()) {
             directory.keep();
         }
         ClusterFiles files = new ClusterFiles(directory.path());
         return new OwnCluster(
-                new LocalCluster(files, used, state),
-                state.brokerPorts().size() + " brokers of " + launcher.name() + " in " + files.directory(),
+                network.map(own -> own.cluster(files, used, state))
+                        .orElseGet(() -> new LocalCluster(files, used, state)),
+                state.brokerPorts().size() + " brokers of " + launcher.name() + " in " + files.directory()
+                        + network.map(own -> ", connected by " + own.name()).orElse(""),
                 directory,
                 shape.keep(),
                 network);

@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
@@ -41,7 +42,7 @@ final class NettyConnection implements BrokerConnection {
     /** The first version in which a request can forbid the creation of topics. */
     private static final short METADATA_LOWEST = 4;
 
-    private record Unanswered(RequestHeader header, CompletableFuture<BrokerResponse> answer) {}
+    private record Unanswered(RequestHeader header, CompletableFuture<AbstractResponse> answer) {}
 
     private final EventLoop loop;
     private final String clientId;
@@ -124,7 +125,7 @@ final class NettyConnection implements BrokerConnection {
         var unused = send(Body.of(
                         new ApiVersionsRequest.Builder().build(version).data(), version))
                 .thenAccept(answer -> {
-                    ApiVersionsResponse response = (ApiVersionsResponse) ((BrokerResponse.Whole) answer).response();
+                    ApiVersionsResponse response = (ApiVersionsResponse) answer;
                     Errors error = Errors.forCode(response.data().errorCode());
                     if (error == Errors.UNSUPPORTED_VERSION && version > 0) {
                         requestVersions((short) 0);
@@ -161,14 +162,12 @@ final class NettyConnection implements BrokerConnection {
         MetadataRequestData noTopics =
                 new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
         return send(Body.of(noTopics, version.get()))
-                .thenApply(answer -> !((MetadataResponse) ((BrokerResponse.Whole) answer).response())
-                        .brokers()
-                        .isEmpty());
+                .thenApply(answer -> !((MetadataResponse) answer).brokers().isEmpty());
     }
 
     @Override
-    public CompletableFuture<BrokerResponse> send(Body body) {
-        CompletableFuture<BrokerResponse> answer = new CompletableFuture<>();
+    public CompletableFuture<AbstractResponse> send(Body body) {
+        CompletableFuture<AbstractResponse> answer = new CompletableFuture<>();
         if (closed) {
             answer.completeExceptionally(new IOException("the connection is closed"));
             return answer;
@@ -201,7 +200,7 @@ final class NettyConnection implements BrokerConnection {
             return;
         }
         try {
-            oldest.answer().complete(BrokerResponse.read(frame, oldest.header()));
+            oldest.answer().complete(AbstractResponse.parseResponse(frame, oldest.header()));
         } catch (RuntimeException e) {
             oldest.answer().completeExceptionally(new IOException("an unreadable answer", e));
             fail("the broker's answer to " + oldest.header().apiKey() + " cannot be read: " + e);

@@ -16,6 +16,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
@@ -76,7 +77,7 @@ final class SimulatedBroker {
 
     private void answer(Outbox.Batch batch, ApiKeys key, ApiMessage answer, short version) {
         ByteBuffer bytes = MessageUtil.toByteBuffer(answer, version);
-        answers.take(batch, BrokerResponse.of(key, version, bytes));
+        answers.take(batch, AbstractResponse.parseResponse(key, bytes, version));
     }
 
     private static LeaderAndIsrResponseData obeyed(Outbox.Batch.LeaderAndIsr batch) {

@@ -118,6 +118,7 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
         Optional<JitWarmUp> warmUp = config.hasControllerRole() && !Boolean.getBoolean(NO_WARM_UP)
                 ? Optional.of(new JitWarmUp(
                         new SimulatedTakeover(rule, link, CommitWarmup::write),
+                        () -> channels.warmUp(registration),
                         () -> !node.isActive() && node.controllerId().isPresent() && !node.hasSuspects(),
                         store::cachedPartitions))
                 : Optional.empty();

@@ -302,7 +302,7 @@ final class BrokerChannel {
         if (closed || !ready || inFlight != null) {
             return;
         }
-        Optional<RequestSource.Outgoing> next = requests.next(connection);
+        Optional<RequestSource.Outgoing> next = requests.next(connection::version);
         if (next.isPresent()) {
             metrics.sent(!requests.isEmpty());
             send(next.get());

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -91,6 +92,27 @@ public final class BrokerChannels implements BrokerLink {
                 channel.registered(broker, reachableAt(term, broker));
             }
         }
+    }
+
+    /** Connects to this node's own broker and disconnects, since the first connection of a JVM is by far its slowest. Any thread. */
+    public void warmUp(BrokerRegistration self) {
+        BrokerTransport.EventLoop loop = transport.nextLoop();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        BrokerConnection.Listener untilReady = new BrokerConnection.Listener() {
+            @Override
+            public void ready() {
+                done.complete(null);
+            }
+
+            @Override
+            public void closed(String reason) {
+                done.complete(null);
+            }
+        };
+        endpoint(self)
+                .ifPresent(at -> loop.execute(() -> {
+                    var unused = done.thenRun(loop.connect(at, untilReady)::close);
+                }));
     }
 
     /** Whether it is the same registration, perhaps with other contents. */

@@ -37,16 +37,19 @@ public final class JitWarmUp implements AutoCloseable {
     private static final long LOOK_MS = 200;
 
     private final SimulatedTakeover takeover;
+    private final Runnable connect;
     private final BooleanSupplier isIdle;
     private final IntSupplier partitions;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /**
+     * @param connect opens and closes a connection as the controller does
      * @param isIdle whether the node has nothing better to do: another node is the controller, and none has just died
      * @param partitions how many the cluster has, as far as this node has read it; 0 while it has not read all
      */
-    public JitWarmUp(SimulatedTakeover takeover, BooleanSupplier isIdle, IntSupplier partitions) {
+    public JitWarmUp(SimulatedTakeover takeover, Runnable connect, BooleanSupplier isIdle, IntSupplier partitions) {
         this.takeover = takeover;
+        this.connect = connect;
         this.isIdle = isIdle;
         this.partitions = partitions;
     }
@@ -59,6 +62,7 @@ public final class JitWarmUp implements AutoCloseable {
     private void warmUp() {
         try {
             if (awaitIdle(0)) {
+                connect.run();
                 simulate(SMALL, SMALL_RUNS, 0);
             }
             if (awaitIdle(LARGE)) {
@@ -91,7 +95,7 @@ public final class JitWarmUp implements AutoCloseable {
 
     private void simulate(SimulatedTakeover.Cluster cluster, int runs, int atLeast) throws InterruptedException {
         for (int done = 0; done < runs && pauses(atLeast); done++) {
-            takeover.run(cluster, done + 1, body -> {});
+            takeover.run(cluster, done + 1, Body::parse);
         }
     }
 

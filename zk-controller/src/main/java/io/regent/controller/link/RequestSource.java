@@ -33,6 +33,11 @@ final class RequestSource {
     private final Outbox outbox;
     private final Deque<Outbox.Batch> taken = new ArrayDeque<>();
 
+    /** As {@link BrokerConnection#version}. */
+    interface Versions {
+        Optional<Short> version(ApiKeys key, short lowest);
+    }
+
     /** A request and the batch that it was made from. */
     record Outgoing(Outbox.Batch batch, Body body) {}
 
@@ -54,7 +59,7 @@ final class RequestSource {
      *
      * @param over provides the versions that the broker supports
      */
-    Optional<Outgoing> next(BrokerConnection over) {
+    Optional<Outgoing> next(Versions over) {
         while (!taken.isEmpty() || take()) {
             Outbox.Batch batch = taken.getFirst();
             Optional<Body> body = Optional.empty();
@@ -82,7 +87,7 @@ final class RequestSource {
         return !taken.isEmpty();
     }
 
-    private Optional<Body> body(Outbox.Batch batch, BrokerConnection over) {
+    private Optional<Body> body(Outbox.Batch batch, Versions over) {
         return switch (batch) {
             case Outbox.Batch.LeaderAndIsr sent ->
                 version(over, ApiKeys.LEADER_AND_ISR, LEADER_AND_ISR_LOWEST)
@@ -96,7 +101,7 @@ final class RequestSource {
         };
     }
 
-    private Optional<Short> version(BrokerConnection over, ApiKeys key, short lowest) {
+    private Optional<Short> version(Versions over, ApiKeys key, short lowest) {
         Optional<Short> version = over.version(key, lowest);
         if (version.isEmpty()) {
             LOG.error("[{}] broker {} does not take {} in any version known here", term, brokerId, key);

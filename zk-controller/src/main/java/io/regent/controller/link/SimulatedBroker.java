@@ -25,21 +25,20 @@ import org.apache.kafka.common.requests.RequestHeader;
  */
 final class SimulatedBroker {
 
-    private static final short METADATA_VERSION = ApiKeys.UPDATE_METADATA.latestVersion();
-    private static final short LEADER_AND_ISR_VERSION = ApiKeys.LEADER_AND_ISR.latestVersion();
+    private static final RequestSource.Versions LATEST = (key, lowest) -> Optional.of(key.latestVersion());
 
-    /** A broker that has heard of a partition's state already says this of it. */
+    /** A broker's answer to a state that it has already. */
     private static final short KNOWN = Errors.STALE_CONTROLLER_EPOCH.code();
 
     private final BrokerRegistration broker;
-    private final UnansweredRequests unanswered;
+    private final RequestSource requests;
     private final Outbox outbox;
     private final ControlResponseHandler answers;
 
     SimulatedBroker(BrokerRegistration broker, UnansweredRequests unanswered, int maxRequestBytes) {
         this.broker = broker;
-        this.unanswered = unanswered;
         this.outbox = new Outbox(broker.id(), maxRequestBytes);
+        this.requests = new RequestSource(broker, unanswered, outbox);
         this.answers = new ControlResponseHandler(unanswered.term(), broker, unanswered);
     }
 
@@ -50,20 +49,15 @@ final class SimulatedBroker {
     /** Sends it its part of the announcements, and hands each request that this takes to the witness. */
     void send(Announcements announcements, Consumer<Body> witness) {
         outbox.add(announcements);
-        for (Optional<Outbox.Batch> next = outbox.next(); next.isPresent(); next = outbox.next()) {
-            switch (next.get()) {
-                case Outbox.Batch.LeaderAndIsr batch -> {
-                    send(unanswered.requests().leaderAndIsr(batch, broker.epoch(), LEADER_AND_ISR_VERSION), witness);
-                    answer(batch, ApiKeys.LEADER_AND_ISR, obeyed(batch), LEADER_AND_ISR_VERSION);
-                }
-                case Outbox.Batch.UpdateMetadata batch -> {
-                    send(unanswered.metadata().of(batch, METADATA_VERSION, broker.epoch()), witness);
-                    answer(batch, ApiKeys.UPDATE_METADATA, new UpdateMetadataResponseData(), METADATA_VERSION);
-                }
-                case Outbox.Batch.StopReplicas batch -> {
-                    // No replica is stopped in a simulated takeover.
-                }
-            }
+        for (var next = requests.next(LATEST); next.isPresent(); next = requests.next(LATEST)) {
+            Body body = next.get().body();
+            Outbox.Batch batch = next.get().batch();
+            send(body, witness);
+            // No replica is stopped in a simulated takeover.
+            ApiMessage answer = batch instanceof Outbox.Batch.LeaderAndIsr states
+                    ? accepted(states)
+                    : new UpdateMetadataResponseData();
+            answer(batch, body.key(), answer, body.version());
         }
     }
 
@@ -80,7 +74,7 @@ final class SimulatedBroker {
         answers.take(batch, AbstractResponse.parseResponse(key, bytes, version));
     }
 
-    private static LeaderAndIsrResponseData obeyed(Outbox.Batch.LeaderAndIsr batch) {
+    private static LeaderAndIsrResponseData accepted(Outbox.Batch.LeaderAndIsr batch) {
         LeaderAndIsrResponseData answer = new LeaderAndIsrResponseData();
         int known = 0;
         for (TopicStates topic : batch.topics()) {

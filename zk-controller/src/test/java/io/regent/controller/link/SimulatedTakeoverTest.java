@@ -131,6 +131,7 @@ class SimulatedTakeoverTest {
         CountDownLatch asked = new CountDownLatch(3);
         try (JitWarmUp warmUp = new JitWarmUp(
                 simulation(),
+                () -> {},
                 () -> {
                     asked.countDown();
                     return idle.get();

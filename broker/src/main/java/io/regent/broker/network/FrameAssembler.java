@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  */
 final class FrameAssembler {
     private static final int SIZE_BYTES = Integer.BYTES;
-    /** One socket read. A single array that grows would leave garbage, and take whole regions of the heap. */
+    /** One socket read. Blocks are outside the heap, where those of slow clients would make each collection long. */
     private static final int BLOCK_BYTES = 64 * 1024;
 
     /** No network cuts a frame into pieces of less. */
@@ -26,7 +26,7 @@ final class FrameAssembler {
     private static final int MAX_TINY_PIECES = 16;
 
     private final int maxFrameBytes;
-    private final List<ByteBuffer> blocks = new ArrayList<>();
+    private final List<ByteBuf> blocks = new ArrayList<>();
     private int sizeBytesSeen;
     private int size;
     private int bufferedBytes;
@@ -53,16 +53,17 @@ final class FrameAssembler {
             return null;
         }
         ByteBuffer complete = ByteBuffer.allocate(size);
-        blocks.forEach(block -> complete.put(block.flip()));
+        blocks.forEach(block -> complete.put(block.nioBuffer()));
         in.readBytes(complete.array(), filled, size - filled);
         discard();
         return complete.rewind();
     }
 
-    /** Forgets the unfinished frame. */
+    /** Frees the unfinished frame; required when the connection closes. */
     void discard() {
         sizeBytesSeen = 0;
         size = 0;
+        blocks.forEach(ByteBuf::release);
         blocks.clear();
         bufferedBytes = 0;
         filled = 0;
@@ -78,7 +79,7 @@ final class FrameAssembler {
         return frames;
     }
 
-    /** Heap that the unfinished frame takes. */
+    /** Memory that the unfinished frame takes. */
     int bufferedBytes() {
         return bufferedBytes;
     }
@@ -123,13 +124,12 @@ final class FrameAssembler {
                 // The first block has room for the api key.
                 int bytes = Math.min(
                         size - filled, Math.clamp(Math.max(in.readableBytes(), filled), Short.BYTES, BLOCK_BYTES));
-                blocks.add(ByteBuffer.allocate(bytes));
+                blocks.add(in.alloc().directBuffer(bytes, bytes));
                 bufferedBytes += bytes;
             }
-            ByteBuffer block = blocks.getLast();
-            int taken = Math.min(block.remaining(), in.readableBytes());
-            in.readBytes(block.array(), block.arrayOffset() + block.position(), taken);
-            block.position(block.position() + taken);
+            ByteBuf block = blocks.getLast();
+            int taken = Math.min(block.writableBytes(), in.readableBytes());
+            block.writeBytes(in, taken);
             filled += taken;
         }
     }

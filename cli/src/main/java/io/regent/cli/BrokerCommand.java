@@ -47,6 +47,7 @@ final class BrokerCommand implements Runnable {
                 - ManagementFactory.getRuntimeMXBean().getStartTime();
         out.println(server.title() + " serves on " + String.join(", ", server.listeners()) + " after " + sinceStartMs
                 + " ms");
+        HeapTrim.start();
         server.awaitTermination();
         server.failure().ifPresent(reason -> {
             throw new CommandFailure(reason);

@@ -1,0 +1,77 @@
+package io.regent.cli;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.lang.management.MemoryUsage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Runs one full collection when the heap has grown, by a start or a takeover, and the node is idle again. G1 by itself would keep that
+ * memory until much is allocated again.
+ *
+ * <p>One thread of its own. Equal -Xms and -Xmx, or {@code -XX:+DisableExplicitGC}, turn it off.
+ */
+final class HeapTrim {
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A collection takes about a millisecond a megabyte; more would pause a broker for too long. */
+    static final long MAX_USED_BYTES = 192L << 20;
+
+    /** Less heap than this is not worth a pause. */
+    static final long WORTH_BYTES = 32L << 20;
+
+    /** A node that allocates no more than this in a period has nothing to do. */
+    static final long QUIET_BYTES = 2L << 20;
+
+    /** A takeover has shorter pauses between its parts. */
+    static final int QUIET_PERIODS = 2;
+
+    /** The committed heap after the last trim. */
+    private long baselineBytes;
+
+    private long lastUsedBytes;
+    private int quietPeriods;
+
+    HeapTrim() {}
+
+    /** Watches the heap of this JVM until it ends, unless all of it is to be kept. */
+    static void start() {
+        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+        if (heap.getInit() == heap.getMax()) {
+            return;
+        }
+        Thread.ofPlatform().daemon().name("heap-trim").start(() -> new HeapTrim().watch());
+    }
+
+    @SuppressWarnings("InfiniteLoopStatement") // As long as the JVM, of which this thread is a daemon.
+    private void watch() {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        while (true) {
+            LockSupport.parkNanos(PERIOD_NANOS);
+            MemoryUsage heap = memory.getHeapMemoryUsage();
+            if (isDue(heap.getUsed(), heap.getCommitted())) {
+                memory.gc();
+                trimmed(memory.getHeapMemoryUsage().getCommitted());
+            }
+        }
+    }
+
+    /** Whether to collect now; asked once a period. */
+    boolean isDue(long usedBytes, long committedBytes) {
+        // Less than before means that the node has allocated enough for a collection.
+        boolean quiet = usedBytes >= lastUsedBytes && usedBytes - lastUsedBytes <= QUIET_BYTES;
+        lastUsedBytes = usedBytes;
+        quietPeriods = quiet ? quietPeriods + 1 : 0;
+        baselineBytes = Math.min(baselineBytes, committedBytes);
+        return quietPeriods >= QUIET_PERIODS
+                && usedBytes <= MAX_USED_BYTES
+                && committedBytes - baselineBytes >= WORTH_BYTES;
+    }
+
+    /** The heap was collected, and this much is kept: again only when it has grown from here. */
+    void trimmed(long committedBytes) {
+        baselineBytes = committedBytes;
+        quietPeriods = 0;
+    }
+}

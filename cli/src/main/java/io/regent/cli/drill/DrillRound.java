@@ -366,6 +366,11 @@ final class DrillRound implements Scene {
     }
 
     @Override
+    public void pause() {
+        context.waiter().sleep(step.pauseMs());
+    }
+
+    @Override
     public boolean await(BooleanSupplier condition) {
         return context.waiter().await(condition);
     }

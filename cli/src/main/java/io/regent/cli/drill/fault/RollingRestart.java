@@ -45,6 +45,9 @@ record RollingRestart() implements Fault {
             if (!scene.startAgain(broker)) {
                 return;
             }
+            if (!broker.equals(scene.victim())) {
+                scene.pause();
+            }
         }
     }
 

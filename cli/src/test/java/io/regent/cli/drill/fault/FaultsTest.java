@@ -61,6 +61,11 @@ class FaultsTest {
         }
 
         @Override
+        public void pause() {
+            events.add("pause");
+        }
+
+        @Override
         public void begin() {
             events.clear();
         }
@@ -197,7 +202,8 @@ class FaultsTest {
         new RollingRestart().strike(scene);
         assertThat(scene.events)
                 .containsExactly(
-                        "stop 1", "start 1", "await 1", "stop 3", "start 3", "await 3", "stop 2", "start 2", "await 2");
+                        "stop 1", "start 1", "await 1", "pause", "stop 3", "start 3", "await 3", "pause", "stop 2",
+                        "start 2", "await 2");
     }
 
     @Test

@@ -8,8 +8,13 @@ import java.util.List;
  * @param writes go in one multi; may be empty
  * @param announcements to be sent when these writes, and those of the decision's commits before this one, are durable
  * @param followersOnly whether it only writes states of partitions that keep their leader; it may wait until the new leaders are announced
+ * @param endsPortion whether brokers get time to carry it out before the next one is written
  */
-public record Commit(List<Write> writes, Announcements announcements, boolean followersOnly) {
+public record Commit(List<Write> writes, Announcements announcements, boolean followersOnly, boolean endsPortion) {
+
+    public Commit(List<Write> writes, Announcements announcements, boolean followersOnly) {
+        this(writes, announcements, followersOnly, false);
+    }
 
     public Commit {
         writes = List.copyOf(writes);

@@ -5,6 +5,7 @@ import io.regent.metadata.PartitionSet;
 import io.regent.metadata.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -26,6 +27,16 @@ import java.util.stream.Stream;
  */
 final class Commits implements Iterator<Commit> {
 
+    /**
+     * A controlled shutdown changes its partitions in about so many portions. A partition takes no writes until all its replicas have their
+     * new roles, and that takes the longer the more partitions change with it.
+     */
+    private static final int SHUTDOWN_PORTIONS = 8;
+
+    /** For fewer partitions a request costs more than what it orders. */
+    private static final int SMALLEST_PORTION = 8;
+
+    private final int portion;
     private final ClusterDelta delta;
     private final BrokerNotifications notifications;
     private final PartitionSet touched;
@@ -36,6 +47,7 @@ final class Commits implements Iterator<Commit> {
 
     private List<Write> writes = new ArrayList<>();
     private int bytes;
+    private int changedInPortion;
     /** How many of the writes are states of partitions that keep their leader. */
     private int followerWrites;
 
@@ -47,6 +59,9 @@ final class Commits implements Iterator<Commit> {
         this.delta = decision.delta();
         this.notifications = new BrokerNotifications(decision, unregistered);
         this.touched = delta.partitions();
+        this.portion = decision.response().orElse(null) instanceof ControllerResponse.ShutdownProgress
+                ? Math.max(SMALLEST_PORTION, Math.ceilDiv(touched.size(), SHUTDOWN_PORTIONS))
+                : Integer.MAX_VALUE;
         this.parts = Stream.of(
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
                         delta.topics().stream().<Runnable>map(name -> () -> addTopic(name)),
@@ -98,15 +113,31 @@ final class Commits implements Iterator<Commit> {
         Optional<TopicImage> topic = delta.after().topic(name);
         if (topic.isPresent()) {
             Optional<TopicImage> before = delta.before().topic(name);
+            BitSet numbers = new BitSet();
             touched.forEachOf(name, number -> {
                 int leaderBefore = ZnodeChanges.stateIn(before, number).leader();
-                if (withNewLeader == (topic.get().state(number).leader() != leaderBefore)) {
-                    List<Write> state = ZnodeChanges.ofPartition(before, topic.get(), number);
-                    put(state);
-                    followerWrites += withNewLeader ? 0 : state.size();
-                    partitions.add(name, number);
-                }
+                numbers.set(number, withNewLeader == (topic.get().state(number).leader() != leaderBefore));
             });
+            // One request of a producer has many partitions of a topic: in two portions they would wait twice.
+            reserveInPortion(numbers.cardinality());
+            for (int number = numbers.nextSetBit(0); number >= 0; number = numbers.nextSetBit(number + 1)) {
+                List<Write> state = ZnodeChanges.ofPartition(before, topic.get(), number);
+                if (!state.isEmpty()) {
+                    reserveInPortion(1);
+                    changedInPortion++;
+                }
+                put(state);
+                followerWrites += withNewLeader ? 0 : state.size();
+                partitions.add(name, number);
+            }
+        }
+    }
+
+    /** Begins the next portion unless so many partitions fit into this one. */
+    private void reserveInPortion(int count) {
+        if (changedInPortion > 0 && count > portion - changedInPortion) {
+            close(true);
+            changedInPortion = 0;
         }
     }
 
@@ -126,7 +157,12 @@ final class Commits implements Iterator<Commit> {
     }
 
     private void close() {
-        add(writes, notifications.of(partitions.build(), deletionsBegun));
+        close(false);
+    }
+
+    private void close(boolean endsPortion) {
+        boolean followersOnly = !writes.isEmpty() && followerWrites == writes.size();
+        add(new Commit(writes, notifications.of(partitions.build(), deletionsBegun), followersOnly, endsPortion));
         writes = new ArrayList<>();
         deletionsBegun = new ArrayList<>();
         bytes = 0;
@@ -134,8 +170,12 @@ final class Commits implements Iterator<Commit> {
     }
 
     private void add(List<Write> what, Announcements announcements) {
-        if (!what.isEmpty() || !announcements.isEmpty()) {
-            made.add(new Commit(what, announcements, !what.isEmpty() && followerWrites == what.size()));
+        add(new Commit(what, announcements, false));
+    }
+
+    private void add(Commit commit) {
+        if (!commit.writes().isEmpty() || !commit.announcements().isEmpty()) {
+            made.add(commit);
         }
     }
 }

@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CommitsTest {
 
@@ -81,6 +83,20 @@ class CommitsTest {
         assertThat(commits(decision).stream().filter(c -> !c.writes().isEmpty()).map(Commit::followersOnly))
                 .as("700 leaders in two commits, of which the second has room for 300 followers")
                 .containsExactly(false, false, true, true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 0", "9, 1", "62, 7", "20000, 7"})
+    void aControlledShutdownPausesBetweenAFewPortionsAndADeathNever(int partitions, int pauses) {
+        ClusterImage image = ClusterImage.of(BROKERS, List.of(topic("orders", partitions)), Set.of());
+
+        List<Commit> shutdown =
+                commits(controller.step(image, new ControllerRequests.Shutdown(1, ControllerRequests.ANY_EPOCH)));
+        List<Commit> death = commits(controller.step(image, new Event.BrokersObserved(BROKERS.subList(1, 3))));
+
+        assertThat(shutdown).filteredOn(Commit::endsPortion).hasSize(pauses);
+        assertThat(shutdown).flatMap(Commit::writes).hasSize(partitions);
+        assertThat(death).noneMatch(Commit::endsPortion);
     }
 
     @Test

@@ -34,6 +34,9 @@ public final class JitWarmUp implements AutoCloseable {
     private static final int PARTITIONS_A_TOPIC = 50;
     private static final int LARGE_BROKERS = 5;
 
+    /** A broker that has just started joins its ISRs, and writes wait for its first fetches. */
+    private static final long START_DELAY_MS = 1_000;
+
     private static final long LOOK_MS = 200;
 
     private final SimulatedTakeover takeover;
@@ -61,7 +64,7 @@ public final class JitWarmUp implements AutoCloseable {
 
     private void warmUp() {
         try {
-            if (awaitIdle(0)) {
+            if (!closed.await(START_DELAY_MS, TimeUnit.MILLISECONDS) && awaitIdle(0)) {
                 connect.run();
                 simulate(SMALL, SMALL_RUNS, 0);
             }

@@ -11,8 +11,10 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * Writes the decisions of one term to the store in order, and releases announcements and responses only when everything before them
@@ -37,6 +39,9 @@ final class CommitQueue {
      */
     private static final int PAUSE_DIVISOR = 16;
 
+    /** About what brokers need for a small portion. All other events wait for the pauses of a decision. */
+    static final long PORTION_PAUSE_MS = 50;
+
     private final Term term;
     private final CoordinationStore store;
     private final Consumer<Announcements> announcer;
@@ -55,8 +60,8 @@ final class CommitQueue {
     private int writesWaiting;
     /** Whether the next commit may only be written when all entries are durable. */
     private boolean afterAllBefore;
-    /** Whether to pause when all entries are durable, before the commits that only concern followers. */
-    private boolean pauseWhenDurable;
+    /** How long to pause when all entries are durable. */
+    private Optional<LongSupplier> pauseMs = Optional.empty();
 
     private boolean paused;
     private long decidedMs;
@@ -140,10 +145,8 @@ final class CommitQueue {
             }
             // Before the next commit is computed, so that announcements leave as early as possible.
             release();
-            pauseWhenDurable = !commit.followersOnly()
-                    && unwritten.hasNext()
-                    && unwritten.peek().followersOnly();
-            afterAllBefore = pauseWhenDurable;
+            pauseMs = pauseAfter(commit);
+            afterAllBefore = pauseMs.isPresent();
         } else {
             writing = false;
             IntConsumer then = whenDurable;
@@ -181,16 +184,26 @@ final class CommitQueue {
             writesWaiting -= next.writes;
             next.whenDurable.run();
         }
-        if (pauseWhenDurable && entries.isEmpty()) {
-            pauseWhenDurable = false;
-            pause((timers.nowMs() - decidedMs) / PAUSE_DIVISOR);
+        if (pauseMs.isPresent() && entries.isEmpty()) {
+            pause(pauseMs.get().getAsLong());
+            pauseMs = Optional.empty();
         }
     }
 
-    private void pause(long pauseMs) {
-        if (pauseMs > 0) {
+    private Optional<LongSupplier> pauseAfter(Commit commit) {
+        if (commit.endsPortion()) {
+            return Optional.of(() -> PORTION_PAUSE_MS);
+        }
+        boolean endsLeaders = !commit.followersOnly()
+                && unwritten.hasNext()
+                && unwritten.peek().followersOnly();
+        return endsLeaders ? Optional.of(() -> (timers.nowMs() - decidedMs) / PAUSE_DIVISOR) : Optional.empty();
+    }
+
+    private void pause(long ms) {
+        if (ms > 0) {
             paused = true;
-            delays.after(pauseMs, () -> paused = false);
+            delays.after(ms, () -> paused = false);
         }
     }
 }

@@ -88,6 +88,20 @@ class CommitQueueTest {
     }
 
     @Test
+    void aPortionIsAnnouncedAWhileBeforeTheNextIsWritten() {
+        decide(new Commit(List.of(new Write.Ensure("/any")), NOTHING, false, true), commit(1, false));
+        durable(0);
+        timers.pass(CommitQueue.PORTION_PAUSE_MS - 1);
+        write();
+        assertThat(announced).hasSize(1);
+        assertThat(store.commits).hasSize(1);
+
+        timers.pass(1);
+        write();
+        assertThat(store.commits).hasSize(2);
+    }
+
+    @Test
     void theQueueIsFullWhenTooManyWritesWait() {
         Commit[] full = Collections.nCopies(100, commit(WriteLimits.MAX_COMMIT_WRITES, false))
                 .toArray(Commit[]::new);

@@ -46,12 +46,15 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     private static final long GRACE_MS = 10;
 
     /**
-     * The shortest time between two abandoned fetches. It is longer with many partitions, as such a fetch is costly to
-     * build.
+     * Partitions are often assigned in several portions, and each abandoned fetch costs a new connection and session. So for this long
+     * after an assignment fetches wait only briefly, and are not abandoned unless they take that long.
      */
-    private static final long GIVE_UP_PAUSE_MS = 50;
+    private static final long UNSETTLED_MS = 500;
 
-    private static final int PARTITIONS_PER_PAUSE_MS = 100;
+    /** The brief wait. It is longer with many partitions, as such a fetch is costly to build. */
+    private static final long BRIEF_WAIT_MS = 10;
+
+    private static final int PARTITIONS_PER_WAIT_MS = 100;
 
     /** The pause while all partitions that could be fetched are throttled. */
     private static final long THROTTLE_PAUSE_MS = 50;
@@ -68,7 +71,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
 
     private final Map<TopicPartition, FetchState> states = new LinkedHashMap<>();
     private int failuresOfSource;
-    private long gaveUpMs;
+    private long unsettledUntilMs;
 
     // Guarded by this. Bounded by what the controller sends between two fetches.
     private final Deque<Runnable> changes = new ArrayDeque<>();
@@ -113,7 +116,10 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
 
     @Override
     public void assign(Map<TopicPartition, FetchTarget> targets) {
-        change(true, () -> targets.forEach(this::begin));
+        change(true, () -> {
+            targets.forEach(this::begin);
+            unsettledUntilMs = context.time().milliseconds() + UNSETTLED_MS;
+        });
     }
 
     @Override
@@ -173,9 +179,14 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             wakeUp.await(untilNextReady(nowMs));
             return;
         }
+        boolean brief = nowMs < unsettledUntilMs;
+        long waitMs = Math.min(
+                untilNextRetryMs(nowMs),
+                brief ? Math.max(BRIEF_WAIT_MS, states.size() / PARTITIONS_PER_WAIT_MS) : Long.MAX_VALUE);
+        long graceMs = brief ? UNSETTLED_MS : GRACE_MS;
         try {
             Map<TopicPartition, FetchResponseData.PartitionData> answer =
-                    leader.fetch(ready, untilNextRetryMs(nowMs), this::remainingMs);
+                    leader.fetch(ready, waitMs, sentMs -> remainingMs(sentMs + graceMs));
             sourceAnswered();
             metrics.fetched(answer.values().stream()
                     .mapToLong(FetchResponse::recordsSize)
@@ -183,7 +194,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             answer.forEach((partition, data) ->
                     replicate(partition, (replica, state) -> replication.apply(replica, state, data)));
         } catch (BlockingSender.AbandonedException e) {
-            gaveUpMs = context.time().milliseconds();
+            LOG.debug("Abandoned a fetch from {}", leader.node());
         }
     }
 
@@ -309,7 +320,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     /** How long the fetch under way may still wait for its answer. */
-    private long remainingMs(long sentMs) {
+    private long remainingMs(long graceEndsMs) {
         if (closed) {
             return 0;
         }
@@ -318,8 +329,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
                 return Long.MAX_VALUE;
             }
         }
-        long pauseMs = Math.max(GIVE_UP_PAUSE_MS, states.size() / PARTITIONS_PER_PAUSE_MS);
-        return Math.max(sentMs + GRACE_MS, gaveUpMs + pauseMs) - context.time().milliseconds();
+        return graceEndsMs - context.time().milliseconds();
     }
 
     @Override

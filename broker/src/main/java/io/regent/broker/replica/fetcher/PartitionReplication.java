@@ -146,7 +146,13 @@ final class PartitionReplication {
     private FetchState append(Partition partition, FetchState state, FetchResponseData.PartitionData data) {
         PartitionLog log = partition.log().orElseThrow(partition::notLeader);
         if (log.logEndOffset() != state.offset()) {
-            LOG.warn("{} was fetched from offset {}, but ends at {}", partition, state.offset(), log.logEndOffset());
+            // Usual when the replica has got another role while the fetch was under way.
+            LOG.atLevel(partition.leaderEpoch() == state.leaderEpoch() ? Level.WARN : Level.DEBUG)
+                    .log(
+                            "{} was fetched from offset {}, but ends at {}",
+                            partition,
+                            state.offset(),
+                            log.logEndOffset());
             return state.atEndOf(log);
         }
         MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(data);

@@ -36,6 +36,9 @@ public final class PeerServer implements AutoCloseable {
     private final TestBroker broker;
     private final RequestServer server;
     final AtomicInteger fetches = new AtomicInteger();
+    /** How long the last fetch may wait. */
+    volatile int lastWaitMs;
+
     /** The partitions that a fetch named first. */
     final Set<TopicPartition> namedFirst = ConcurrentHashMap.newKeySet();
 
@@ -71,6 +74,7 @@ public final class PeerServer implements AutoCloseable {
     private void fetch(Request request) {
         fetches.incrementAndGet();
         FetchRequest body = request.body(FetchRequest.class);
+        lastWaitMs = body.maxWait();
         FetchParams params = new FetchParams(
                 body.version(),
                 body.replicaId(),

@@ -226,7 +226,7 @@ class ReplicationTest {
         start(60_000);
         var other = new TopicPartition("orders", 1);
         elect(1, 1, 1, 2);
-        await().atMost(PATIENCE).until(() -> serverOne.fetches.get() > 0);
+        await().atMost(PATIENCE).until(() -> serverOne.lastWaitMs == 60_000);
         for (TestBroker broker : List.of(one, two)) {
             broker.replicas
                     .leaderAndIsr(broker.request(
@@ -253,13 +253,13 @@ class ReplicationTest {
                         .join();
             }
         }
-        await().atMost(PATIENCE).until(() -> serverOne.fetches.get() > 0);
+        await().atMost(PATIENCE).until(() -> serverOne.lastWaitMs == 60_000);
 
         int before = serverOne.fetches.get();
         var next = state(1, 2, 20, List.of(1, 2)).setReplicas(List.of(1, 2));
         two.leaderAndIsr(next);
-        // One fetch that is refused, and one of the other partition.
-        await().atMost(PATIENCE).until(() -> serverOne.fetches.get() >= before + 2);
+        // Until the brief fetches after an assignment are over.
+        await().atMost(PATIENCE).until(() -> serverOne.fetches.get() >= before + 2 && serverOne.lastWaitMs > 10);
         one.leaderAndIsr(next);
 
         assertThat(produce(one, -1, "a").orTimeout(20, TimeUnit.SECONDS).join().error)

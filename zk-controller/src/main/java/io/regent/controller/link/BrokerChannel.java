@@ -9,7 +9,6 @@ import io.regent.metadata.PartitionSet;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -30,6 +29,12 @@ final class BrokerChannel {
 
     /** Registering the metrics takes time that a takeover should not wait for. */
     private static final long METRICS_AFTER_MS = 1_000;
+
+    /** How many times in a row this node's own broker waits {@link #YIELD_MS} for the other brokers. */
+    private static final int MAX_YIELDS = 100;
+
+    /** Longer than the time between the announcements of two commits of one decision. */
+    private static final long YIELD_MS = 20;
 
     /**
      * The longest time for which the metadata of new partitions waits for their leaders, so that clients see a new topic even if a
@@ -65,6 +70,9 @@ final class BrokerChannel {
     /** Whether the current failure to connect was logged as a warning; it is logged once only. */
     private boolean unreachableLogged;
 
+    private int yields;
+    private boolean awaitingQuiet;
+    private int announced;
     private boolean closed;
     private volatile int queueSize;
 
@@ -178,7 +186,7 @@ final class BrokerChannel {
                 return;
             }
             unanswered++;
-
+            announced++;
             outbox.add(announcements, unserved);
             if (!unserved.isEmpty()) {
                 eventLoop.schedule(MAX_UNSERVED_MS, () -> release(unserved));
@@ -187,6 +195,9 @@ final class BrokerChannel {
             sendNext();
             if (endpoint.isEmpty()) {
                 allAnswered();
+            }
+            if (isOwn()) {
+                awaitQuiet();
             }
         });
     }
@@ -302,13 +313,46 @@ final class BrokerChannel {
         if (closed || !ready || inFlight != null) {
             return;
         }
-        Optional<RequestSource.Outgoing> next = requests.next(connection::version);
+        Optional<RequestSource.Outgoing> next = requests.next(connection::version, yieldsToOthers());
         if (next.isPresent()) {
             metrics.sent(!requests.isEmpty());
             send(next.get());
         } else if (requests.isEmpty()) {
             allAnswered();
         }
+    }
+
+    /**
+     * Whether metadata waits until the other brokers have theirs. This node's own broker gets a large amount of metadata last: it
+     * would compete with the controller for processors, and it knows most of it from the last term.
+     */
+    private boolean yieldsToOthers() {
+        return isOwn() && outbox.hasMuchMetadata();
+    }
+
+    private boolean isOwn() {
+        return brokerId == term.controllerId();
+    }
+
+    /** Waits until no announcements arrive and the other brokers have answered theirs, or for a bounded time; then sends the metadata. */
+    private void awaitQuiet() {
+        if (awaitingQuiet) {
+            return;
+        }
+        awaitingQuiet = true;
+        yields++;
+        int announcedBefore = announced;
+        eventLoop.schedule(YIELD_MS, () -> {
+            awaitingQuiet = false;
+            boolean isQuiet = announced == announcedBefore && !shared.hasMoreThan(unanswered);
+            if (isQuiet || yields >= MAX_YIELDS) {
+                yields = 0;
+                outbox.quietPeriodBegan();
+                sendNext();
+            } else if (!closed) {
+                awaitQuiet();
+            }
+        });
     }
 
     private void send(RequestSource.Outgoing outgoing) {
@@ -322,7 +366,7 @@ final class BrokerChannel {
         });
     }
 
-    private void answered(Outbox.Batch batch, AbstractResponse answer) {
+    private void answered(Outbox.Batch batch, BrokerResponse answer) {
         inFlight = null;
         try {
             answers.take(batch, answer);

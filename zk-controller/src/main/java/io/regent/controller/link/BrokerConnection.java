@@ -3,7 +3,6 @@ package io.regent.controller.link;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
  * One connection to a broker. It requests the broker's API versions first; then it sends requests, which are answered in order.
@@ -33,7 +32,7 @@ public interface BrokerConnection extends AutoCloseable {
     /**
      * Sends a request. The future fails with {@link java.io.IOException} if the connection is lost first, or after a timeout.
      */
-    CompletableFuture<AbstractResponse> send(Body body);
+    CompletableFuture<BrokerResponse> send(Body body);
 
     /**
      * Whether the broker has metadata about any live broker. It has none if no controller has sent it anything since it started. Only

@@ -13,12 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.LeaderAndIsrResponseData.LeaderAndIsrPartitionError;
-import org.apache.kafka.common.message.LeaderAndIsrResponseData.LeaderAndIsrTopicError;
 import org.apache.kafka.common.message.StopReplicaResponseData.StopReplicaPartitionError;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.LeaderAndIsrResponse;
 import org.apache.kafka.common.requests.StopReplicaResponse;
 import org.apache.kafka.common.requests.UpdateMetadataResponse;
 import org.slf4j.Logger;
@@ -40,12 +37,14 @@ final class ControlResponseHandler {
     }
 
     /** Handles the response to the request with this batch. */
-    void take(Outbox.Batch sent, AbstractResponse answer) {
+    void take(Outbox.Batch sent, BrokerResponse answer) {
         switch (answer) {
-            case LeaderAndIsrResponse accepted -> leaderAndIsr((Outbox.Batch.LeaderAndIsr) sent, accepted);
-            case StopReplicaResponse stopped -> stopReplica((Outbox.Batch.StopReplicas) sent, stopped);
-            case UpdateMetadataResponse updated -> isAccepted("UpdateMetadata", updated.error());
-            default -> throw new IllegalArgumentException("no answer to a control request: " + answer);
+            case BrokerResponse.LeaderAndIsr accepted -> leaderAndIsr((Outbox.Batch.LeaderAndIsr) sent, accepted);
+            case BrokerResponse.Whole(StopReplicaResponse stopped) ->
+                stopReplica((Outbox.Batch.StopReplicas) sent, stopped);
+            case BrokerResponse.Whole(UpdateMetadataResponse updated) -> isAccepted("UpdateMetadata", updated.error());
+            case BrokerResponse.Whole(AbstractResponse other) ->
+                throw new IllegalArgumentException("no answer to a control request: " + other);
         }
     }
 
@@ -61,7 +60,7 @@ final class ControlResponseHandler {
         return false;
     }
 
-    private void leaderAndIsr(Outbox.Batch.LeaderAndIsr sent, LeaderAndIsrResponse answer) {
+    private void leaderAndIsr(Outbox.Batch.LeaderAndIsr sent, BrokerResponse.LeaderAndIsr answer) {
         if (!isAccepted("LeaderAndIsr", answer.error())) {
             return;
         }
@@ -69,31 +68,14 @@ final class ControlResponseHandler {
         PartitionSet.Builder accepted = PartitionSet.builder();
         PartitionSet.Builder failed = PartitionSet.builder();
         PartitionSet.Builder refused = PartitionSet.builder();
-        for (LeaderAndIsrTopicError topic : answer.topics()) {
-            String name = names.get(topic.topicId());
+        for (BrokerResponse.LeaderAndIsr.Topic topic : answer.topics()) {
+            String name = names.get(topic.id());
             if (name == null) {
-                LOG.warn("[{}] broker {} answered LeaderAndIsr of {}", term, broker.id(), topic.topicId());
-                continue;
-            }
-            for (LeaderAndIsrPartitionError result : topic.partitionErrors()) {
-                int partition = result.partitionIndex();
-                Errors error = Errors.forCode(result.errorCode());
-                switch (error) {
-                    case NONE -> accepted.add(name, partition);
-                    case KAFKA_STORAGE_ERROR -> failed.add(name, partition);
-                    // For a single partition: the broker is in this leader epoch already.
-                    case STALE_CONTROLLER_EPOCH ->
-                        LOG.debug("[{}] broker {} knew the state of {}-{}", term, broker.id(), name, partition);
-                    default -> {
-                        refused.add(name, partition);
-                        LOG.warn(
-                                "[{}] broker {} answered LeaderAndIsr of {}-{} with {}",
-                                term,
-                                broker.id(),
-                                name,
-                                partition,
-                                error);
-                    }
+                LOG.warn("[{}] broker {} answered LeaderAndIsr of {}", term, broker.id(), topic.id());
+            } else {
+                accepted.addAll(name, topic.accepted());
+                for (BrokerResponse.LeaderAndIsr.Refusal refusal : topic.refusals()) {
+                    refused(name, refusal, failed, refused);
                 }
             }
         }
@@ -107,6 +89,28 @@ final class ControlResponseHandler {
             names.put(ControlRequestBuilder.topicId(topic), topic.name());
         }
         return names;
+    }
+
+    private void refused(
+            String topic,
+            BrokerResponse.LeaderAndIsr.Refusal refusal,
+            PartitionSet.Builder failed,
+            PartitionSet.Builder refused) {
+        if (refusal.error() == Errors.KAFKA_STORAGE_ERROR) {
+            failed.add(topic, refusal.partition());
+        } else if (refusal.error() == Errors.STALE_CONTROLLER_EPOCH) {
+            // For a single partition: the broker is in this leader epoch already.
+            LOG.debug("[{}] broker {} knew the state of {}-{}", term, broker.id(), topic, refusal.partition());
+        } else {
+            refused.add(topic, refusal.partition());
+            LOG.warn(
+                    "[{}] broker {} answered LeaderAndIsr of {}-{} with {}",
+                    term,
+                    broker.id(),
+                    topic,
+                    refusal.partition(),
+                    refusal.error());
+        }
     }
 
     private void stopReplica(Outbox.Batch.StopReplicas sent, StopReplicaResponse response) {

@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
@@ -42,7 +41,7 @@ final class NettyConnection implements BrokerConnection {
     /** The first version in which a request can forbid the creation of topics. */
     private static final short METADATA_LOWEST = 4;
 
-    private record Unanswered(RequestHeader header, CompletableFuture<AbstractResponse> answer) {}
+    private record Unanswered(RequestHeader header, CompletableFuture<BrokerResponse> answer) {}
 
     private final EventLoop loop;
     private final String clientId;
@@ -125,7 +124,7 @@ final class NettyConnection implements BrokerConnection {
         var unused = send(Body.of(
                         new ApiVersionsRequest.Builder().build(version).data(), version))
                 .thenAccept(answer -> {
-                    ApiVersionsResponse response = (ApiVersionsResponse) answer;
+                    ApiVersionsResponse response = (ApiVersionsResponse) ((BrokerResponse.Whole) answer).response();
                     Errors error = Errors.forCode(response.data().errorCode());
                     if (error == Errors.UNSUPPORTED_VERSION && version > 0) {
                         requestVersions((short) 0);
@@ -162,12 +161,14 @@ final class NettyConnection implements BrokerConnection {
         MetadataRequestData noTopics =
                 new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
         return send(Body.of(noTopics, version.get()))
-                .thenApply(answer -> !((MetadataResponse) answer).brokers().isEmpty());
+                .thenApply(answer -> !((MetadataResponse) ((BrokerResponse.Whole) answer).response())
+                        .brokers()
+                        .isEmpty());
     }
 
     @Override
-    public CompletableFuture<AbstractResponse> send(Body body) {
-        CompletableFuture<AbstractResponse> answer = new CompletableFuture<>();
+    public CompletableFuture<BrokerResponse> send(Body body) {
+        CompletableFuture<BrokerResponse> answer = new CompletableFuture<>();
         if (closed) {
             answer.completeExceptionally(new IOException("the connection is closed"));
             return answer;
@@ -200,7 +201,7 @@ final class NettyConnection implements BrokerConnection {
             return;
         }
         try {
-            oldest.answer().complete(AbstractResponse.parseResponse(frame, oldest.header()));
+            oldest.answer().complete(BrokerResponse.read(frame, oldest.header()));
         } catch (RuntimeException e) {
             oldest.answer().completeExceptionally(new IOException("an unreadable answer", e));
             fail("the broker's answer to " + oldest.header().apiKey() + " cannot be read: " + e);

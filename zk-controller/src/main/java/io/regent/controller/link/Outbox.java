@@ -21,6 +21,9 @@ final class Outbox {
     /** The size limit of an UpdateMetadata, so that applying it does not keep a broker from other work for long. */
     static final int METADATA_BYTES = 400 * 1024;
 
+    /** The metadata of this many partitions without a quiet period in between is more than everyday changes cause. */
+    static final int MUCH_METADATA = 2_000;
+
     /**
      * LeaderAndIsr waits for at most this many UpdateMetadata that emptied the queue, since new partitions may arrive faster than a
      * broker answers.
@@ -117,6 +120,8 @@ final class Outbox {
     private boolean complete;
     /** The broker was sent a LeaderAndIsr. */
     private boolean hasServed;
+    /** For how many partitions metadata was queued since the last quiet period. */
+    private int metadataSinceQuiet;
 
     private int sentBeforeLeaderAndIsr;
     private Kind turn = Kind.LEADER_AND_ISR;
@@ -172,6 +177,7 @@ final class Outbox {
         if (changed != null) {
             brokersChanged |= changed.isEmpty();
             metadata.add(newest, changed, announcements.newReplicas().partitions(), unserved);
+            metadataSinceQuiet = Math.min(MUCH_METADATA, metadataSinceQuiet) + changed.size();
         }
         List<StopReplica> stopped = announcements.stopReplicas().getOrDefault(brokerId, List.of());
         if (!stopped.isEmpty()) {
@@ -203,9 +209,23 @@ final class Outbox {
         return leaderAndIsr.size() + metadata.size() + stops.size();
     }
 
+    /** Whether enough metadata was queued since the last quiet period to keep a broker busy for long, and some still waits. */
+    boolean hasMuchMetadata() {
+        return metadataSinceQuiet >= MUCH_METADATA && !metadata.isEmpty();
+    }
+
+    /** No broker has had anything queued for a while. Metadata is counted from zero again. */
+    void quietPeriodBegan() {
+        metadataSinceQuiet = 0;
+    }
+
     /** Removes and returns the next batch; empty if nothing may be sent now. */
     Optional<Batch> next() {
+        return next(false);
+    }
 
+    /** @param withoutMetadata whether to hold back metadata that no LeaderAndIsr needs */
+    Optional<Batch> next(boolean withoutMetadata) {
         if (isEmpty()) {
             return Optional.empty();
         }
@@ -219,7 +239,9 @@ final class Outbox {
         for (int i = 0; i < Kind.values().length; i++) {
             Kind kind = turn;
             turn = kind.next();
-
+            if (withoutMetadata && kind == Kind.UPDATE_METADATA) {
+                continue;
+            }
             Optional<Batch> batch = take(kind);
             if (batch.isPresent()) {
                 return batch;

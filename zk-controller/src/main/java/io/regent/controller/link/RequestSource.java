@@ -20,7 +20,7 @@ final class RequestSource {
     private static final Logger LOG = LoggerFactory.getLogger(RequestSource.class);
 
     /** The oldest supported versions: those of Kafka 3.0. */
-    private static final short LEADER_AND_ISR_LOWEST = 5;
+    private static final short LEADER_AND_ISR_LOWEST = BrokerResponse.LeaderAndIsr.LOWEST_VERSION;
 
     private static final short UPDATE_METADATA_LOWEST = 7;
     private static final short STOP_REPLICA_LOWEST = 3;
@@ -58,9 +58,10 @@ final class RequestSource {
      * The next request; empty if nothing may be sent now.
      *
      * @param over provides the versions that the broker supports
+     * @param withoutMetadata see {@link Outbox#next(boolean)}
      */
-    Optional<Outgoing> next(Versions over) {
-        while (!taken.isEmpty() || take()) {
+    Optional<Outgoing> next(Versions over, boolean withoutMetadata) {
+        while (!taken.isEmpty() || take(withoutMetadata)) {
             Outbox.Batch batch = taken.getFirst();
             Optional<Body> body = Optional.empty();
             List<Outbox.Batch> halves = List.of();
@@ -82,8 +83,8 @@ final class RequestSource {
         return Optional.empty();
     }
 
-    private boolean take() {
-        outbox.next().ifPresent(taken::add);
+    private boolean take(boolean withoutMetadata) {
+        outbox.next(withoutMetadata).ifPresent(taken::add);
         return !taken.isEmpty();
     }
 

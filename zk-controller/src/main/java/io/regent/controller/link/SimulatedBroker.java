@@ -16,7 +16,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
@@ -49,7 +48,7 @@ final class SimulatedBroker {
     /** Sends it its part of the announcements, and hands each request that this takes to the witness. */
     void send(Announcements announcements, Consumer<Body> witness) {
         outbox.add(announcements);
-        for (var next = requests.next(LATEST); next.isPresent(); next = requests.next(LATEST)) {
+        for (var next = requests.next(LATEST, false); next.isPresent(); next = requests.next(LATEST, false)) {
             Body body = next.get().body();
             Outbox.Batch batch = next.get().batch();
             send(body, witness);
@@ -71,7 +70,7 @@ final class SimulatedBroker {
 
     private void answer(Outbox.Batch batch, ApiKeys key, ApiMessage answer, short version) {
         ByteBuffer bytes = MessageUtil.toByteBuffer(answer, version);
-        answers.take(batch, AbstractResponse.parseResponse(key, bytes, version));
+        answers.take(batch, BrokerResponse.of(key, version, bytes));
     }
 
     private static LeaderAndIsrResponseData accepted(Outbox.Batch.LeaderAndIsr batch) {

@@ -44,6 +44,11 @@ final class UnansweredRequests {
         open.incrementAndGet();
     }
 
+    /** Whether more than this many announcements are unanswered. */
+    boolean hasMoreThan(int count) {
+        return open.get() > count;
+    }
+
     void done(int count) {
         if (count > 0 && open.addAndGet(-count) == 0) {
             metadata.clear();

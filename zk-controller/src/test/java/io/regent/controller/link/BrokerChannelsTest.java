@@ -287,11 +287,11 @@ class BrokerChannelsTest {
     }
 
     @Test
-    void theControllersOwnBrokerGetsLargeMetadataAsTheOthersDo() throws Exception {
+    void theControllersOwnBrokerGetsLargeMetadataAfterTheOthers() throws Exception {
         try (FakeBroker own = new FakeBroker()) {
             List<Integer> order = announceMuchMetadata(own);
             awaitEvent(LinkEvent.AllAnswered.class);
-            assertThat(order).contains(1, 9);
+            assertThat(order).isSorted().startsWith(1).endsWith(9);
         }
     }
 

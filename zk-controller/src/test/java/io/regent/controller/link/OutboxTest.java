@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,29 @@ class OutboxTest {
         assertThat(served(next(Outbox.Batch.UpdateMetadata.class).topics())).hasSize(3);
         assertThat(outbox.next()).isEmpty();
         assertThat(outbox.isEmpty()).isTrue();
+    }
+
+    @Test
+    void metadataIsMuchWhenMuchWasAddedSinceTheLastQuietPeriod() {
+        begun();
+        ClusterImage large = image(List.of(), topic("a", Outbox.MUCH_METADATA, 1));
+        PartitionSet half = PartitionSet.of(IntStream.range(0, Outbox.MUCH_METADATA / 2)
+                .mapToObj(number -> new PartitionId("a", number))
+                .toList());
+
+        outbox.add(to1(large, PartitionSet.EMPTY, half));
+        assertThat(outbox.hasMuchMetadata()).isFalse();
+        drain();
+        outbox.add(to1(large, PartitionSet.EMPTY, half));
+        assertThat(outbox.hasMuchMetadata()).as("in parts").isTrue();
+        drain();
+        assertThat(outbox.hasMuchMetadata()).as("with none left").isFalse();
+
+        outbox.quietPeriodBegan();
+        outbox.add(to1(large, PartitionSet.EMPTY, half));
+        assertThat(outbox.hasMuchMetadata()).as("after a lull").isFalse();
+        outbox.add(to1(large, PartitionSet.EMPTY, PartitionSet.ofAll(large)));
+        assertThat(outbox.hasMuchMetadata()).as("at once").isTrue();
     }
 
     @Test

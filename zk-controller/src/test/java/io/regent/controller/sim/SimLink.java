@@ -2,6 +2,7 @@ package io.regent.controller.sim;
 
 import io.regent.controller.link.Body;
 import io.regent.controller.link.BrokerConnection;
+import io.regent.controller.link.BrokerResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -12,7 +13,6 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
 
 /** A simulated controller's connection to a simulated broker. It ends when the broker's process does. */
 final class SimLink implements BrokerConnection {
@@ -62,12 +62,12 @@ final class SimLink implements BrokerConnection {
     }
 
     @Override
-    public CompletableFuture<AbstractResponse> send(Body body) {
+    public CompletableFuture<BrokerResponse> send(Body body) {
         return call(() -> {
             AbstractRequest request = body.parse();
             ByteBuffer response =
                     MessageUtil.toByteBuffer(to.broker().handle(request).data(), request.version());
-            return () -> AbstractResponse.parseResponse(request.apiKey(), response, request.version());
+            return () -> BrokerResponse.of(request.apiKey(), request.version(), response);
         });
     }
 

@@ -3,8 +3,11 @@ package io.regent.broker.log.directory;
 import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
 import java.io.File;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,8 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class LogDirectory {
     private static final String LOCK_FILE = ".lock";
 
-    /** What Kafka's ZooKeeper mode writes into the clean-shutdown marker, which has no epoch to remember. */
-    private static final long NO_BROKER_EPOCH = -1L;
+    /** As Kafka writes it in ZooKeeper mode. Its class for that loads a JSON mapper, which costs each broker 4 MB. */
+    private static final String CLEAN_MARKER = "{\"version\":0,\"brokerEpoch\":-1}";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
@@ -36,7 +39,7 @@ public final class LogDirectory {
     private final OffsetCheckpointFile logStarts;
     private final OffsetCheckpointFile highWatermarks;
     private final OffsetCheckpointFile cleanerOffsets;
-    private final CleanShutdownFileHandler cleanMarker;
+    private final Path cleanMarker;
     private volatile boolean loaded;
     private final Map<TopicPartition, LogLoader.Checkpoints> unopened = new ConcurrentHashMap<>();
 
@@ -47,7 +50,7 @@ public final class LogDirectory {
         this.logStarts = new OffsetCheckpointFile(dir, OffsetCheckpointFile.LOG_START);
         this.highWatermarks = new OffsetCheckpointFile(dir, OffsetCheckpointFile.REPLICATION);
         this.cleanerOffsets = new OffsetCheckpointFile(dir, OffsetCheckpointFile.CLEANER);
-        this.cleanMarker = new CleanShutdownFileHandler(dir.getPath());
+        this.cleanMarker = dir.toPath().resolve(CleanShutdownFileHandler.CLEAN_SHUTDOWN_FILE_NAME);
     }
 
     /**
@@ -83,15 +86,11 @@ public final class LogDirectory {
 
     /** Whether the last shutdown was clean. Removes the marker, so that a crash while loading is unclean. */
     public boolean takeCleanMarker() throws IOException {
-        if (!cleanMarker.exists()) {
-            return false;
-        }
         try {
-            cleanMarker.delete();
-        } catch (Exception e) {
+            return Files.deleteIfExists(cleanMarker);
+        } catch (IOException e) {
             throw new IOException("Cannot remove the clean-shutdown marker in " + dir, e);
         }
-        return true;
     }
 
     /** Records that every log in the directory was opened. */
@@ -121,9 +120,10 @@ public final class LogDirectory {
         if (!unopened.values().stream().allMatch(LogLoader.Checkpoints::clean)) {
             return;
         }
-        try {
-            cleanMarker.write(NO_BROKER_EPOCH);
-        } catch (Exception e) {
+        try (FileOutputStream out = new FileOutputStream(cleanMarker.toFile())) {
+            out.write(CLEAN_MARKER.getBytes(StandardCharsets.UTF_8));
+            out.getFD().sync();
+        } catch (IOException e) {
             throw new IOException("Cannot write the clean-shutdown marker in " + dir, e);
         }
     }

@@ -42,6 +42,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
+import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.junit.jupiter.api.AfterEach;
@@ -112,7 +113,9 @@ class LogManagerTest {
         LogManager manager = start("a");
         append(manager.getOrCreate(ORDERS, Optional.of(id), true), "1", "2");
         stop(manager);
-        assertThat(temp.resolve("a/.kafka_cleanshutdown")).exists();
+        assertThat(new CleanShutdownFileHandler(temp.resolve("a").toString()).read())
+                .as("as Kafka reads it")
+                .hasValue(-1);
         assertThat(temp.resolve("a/recovery-point-offset-checkpoint")).hasContent("0\n1\norders 0 2");
 
         PartitionLog found = start("a").getLog(ORDERS).orElseThrow();

@@ -168,6 +168,12 @@ final class Reassignments {
             return Outcome.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The partition does not exist.");
         }
         PartitionState state = now.state(partition);
+        if (state.isUnreadable()
+                && !next.replicas().containsAll(now.assignment(partition).replicas())) {
+            return invalid(
+                    "The state of " + partition
+                            + " cannot be read, so the replicas that this removes may be the only ones in the ISR. Repair its znode first.");
+        }
         if (state.exists() && state.isr().stream().noneMatch(next.replicas()::contains)) {
             // As in KRaft: all replicas that have every acknowledged record would be removed.
             return invalid("None of the replicas " + next.replicas() + " is in the ISR " + state.isr()

@@ -42,6 +42,9 @@ public final class BrokerChannels implements BrokerLink {
     private final BrokerTransport transport;
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.controller", "ControllerChannelManager");
     private final Map<Integer, BrokerChannel> channels = new ConcurrentHashMap<>();
+    /** The brokers that have had a channel in this term. */
+    private final Set<Integer> contacted = new HashSet<>();
+
     private final Object distributing = new Object();
 
     private Consumer<LinkEvent> listener = event -> {};
@@ -131,7 +134,9 @@ public final class BrokerChannels implements BrokerLink {
                 this::served);
         channels.put(broker.id(), channel);
         boolean isBroker = settings.unregistered().filter(broker::equals).isEmpty();
-        channel.open(reachableAt(term, broker), isSettled && isBroker);
+        // One that has registered again may know the live brokers from this term, and nothing else.
+        boolean hasStarted = !contacted.add(broker.id()) || isSettled;
+        channel.open(reachableAt(term, broker), hasStarted && isBroker);
     }
 
     @Override
@@ -264,6 +269,7 @@ public final class BrokerChannels implements BrokerLink {
         List.copyOf(channels.keySet()).forEach(this::drop);
         unanswered = null;
         isSettled = false;
+        contacted.clear();
     }
 
     @Override

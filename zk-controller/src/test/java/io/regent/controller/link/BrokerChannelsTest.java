@@ -466,6 +466,17 @@ class BrokerChannelsTest {
         assertThat(namedPartitions()).containsExactly("UPDATE_METADATA", "LEADER_AND_ISR");
     }
 
+    @Test
+    void aBrokerThatRegistersAgainBeforeTheFirstDecisionIsTreatedLikeOneThatHasJustStarted() {
+        broker.knowsBrokers = true;
+        link.setLiveBrokers(TERM, List.of(broker(1, registration.epoch() - 1, broker.port())));
+        link.setLiveBrokers(TERM, List.of(registration));
+        link.announce(TERM, everything());
+
+        await().until(() -> !broker.all(LeaderAndIsrRequest.class).isEmpty());
+        assertThat(namedPartitions()).containsExactly("UPDATE_METADATA", "LEADER_AND_ISR");
+    }
+
     private static Announcements endOfFirstStep(BrokerRegistration live) {
         return new Announcements(
                 image(List.of(live)),

@@ -170,8 +170,9 @@ final class BrokerSafetyChecks {
                 known.add(partition);
             }
         });
-        // Partitions that were moved away since.
-        known.removeIf(partition -> !named.contains(partition) && !safetyChecks.isToHold(broker, partition));
+        // Partitions that were moved away since, or whose topic is gone and may have a successor of the same name.
+        known.removeIf(partition -> !named.contains(partition)
+                && (!safetyChecks.isToHold(broker, partition) || safetyChecks.wasRemovedByHand(partition.topic())));
         check(
                 named.equals(known),
                 "the first LeaderAndIsr of broker {} names {}, and the metadata before it {}",

@@ -218,6 +218,10 @@ final class SafetyChecks {
                 .isPresent();
     }
 
+    boolean wasRemovedByHand(String topic) {
+        return removedByHand.containsKey(topic);
+    }
+
     /** A leader acknowledges all records of its log. */
     void committed(Uuid topicId, PartitionId partition, int broker, SimLog log) {
         TopicId id = new TopicId(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits());

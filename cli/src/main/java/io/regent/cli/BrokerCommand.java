@@ -39,7 +39,15 @@ final class BrokerCommand implements Runnable {
 
     @Override
     public void run() {
-        PrintWriter out = spec.commandLine().getOut();
+        serve(file, overrides, spec.commandLine().getOut());
+    }
+
+    /**
+     * Returns when the broker has stopped.
+     *
+     * @param file null for the default
+     */
+    static void serve(Path file, Map<String, String> overrides, PrintWriter out) {
         Path located = ServerFile.locate(file, "server.properties");
         BrokerServer server = BrokerServer.start(BrokerConfig.load(located, overrides));
         Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown, "broker-shutdown"));

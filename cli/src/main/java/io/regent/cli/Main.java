@@ -3,13 +3,15 @@ package io.regent.cli;
 import io.regent.broker.StartupException;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
+import java.io.File;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -36,13 +38,29 @@ public final class Main {
 
     /** Runs one command and returns its exit code. Never throws. */
     public static int run(String[] arguments, PrintWriter out, PrintWriter err) {
-        CommandLine regent = commandLine(RegentCommand.subcommands(arguments));
-        regent.setOut(out);
-        regent.setErr(err);
-        int exitCode = regent.execute(arguments);
+        int exitCode = isBrokerWithFileOnly(arguments)
+                ? runBroker(arguments[1], out, err)
+                : commandLine(RegentCommand.subcommands(arguments))
+                        .setOut(out)
+                        .setErr(err)
+                        .execute(arguments);
         out.flush();
         err.flush();
         return exitCode;
+    }
+
+    /** This needs no parser. The JVM cannot archive picocli's classes, and loading them would take a fifth of a broker's start. */
+    private static boolean isBrokerWithFileOnly(String[] arguments) {
+        return arguments.length == 2 && arguments[0].equals("broker") && new File(arguments[1]).isFile();
+    }
+
+    private static int runBroker(String file, PrintWriter out, PrintWriter err) {
+        try {
+            BrokerCommand.serve(Path.of(file), Map.of(), out);
+            return SUCCESS;
+        } catch (RuntimeException e) {
+            return failed("regent broker", e, err);
+        }
     }
 
     /** The command line with all commands. */
@@ -62,7 +80,8 @@ public final class Main {
         regent.setCaseInsensitiveEnumValuesAllowed(true);
         regent.setColorScheme(CommandLine.Help.defaultColorScheme(Home.onTerminal() ? Ansi.ON : Ansi.OFF));
         regent.setParameterExceptionHandler((e, words) -> misused(e));
-        regent.setExecutionExceptionHandler(failureHandler());
+        regent.setExecutionExceptionHandler(
+                (e, command, parsed) -> failed(command.getCommandSpec().qualifiedName(), e, command.getErr()));
         return regent;
     }
 
@@ -86,17 +105,14 @@ public final class Main {
         return FAILURE;
     }
 
-    private static IExecutionExceptionHandler failureHandler() {
-        return (e, command, parsed) -> {
-            String name = command.getCommandSpec().qualifiedName();
-            if (isForTheUser(e)) {
-                command.getErr().println(name + ": " + oneLine(e.getMessage()));
-            } else {
-                command.getErr().println(name + ": a defect in Regent: " + e);
-                e.printStackTrace(command.getErr());
-            }
-            return FAILURE;
-        };
+    private static int failed(String command, Exception e, PrintWriter err) {
+        if (isForTheUser(e)) {
+            err.println(command + ": " + oneLine(e.getMessage()));
+        } else {
+            err.println(command + ": a defect in Regent: " + e);
+            e.printStackTrace(err);
+        }
+        return FAILURE;
     }
 
     private static boolean isForTheUser(Exception e) {

@@ -67,7 +67,7 @@ final class RecordedCluster implements ClusterUnderTest {
     }
 
     private void start(Consumer<Path> zooKeeper) {
-        cluster.writeProperties(Map.of("regent.admin.listener", "127.0.0.1:0"));
+        cluster.writeProperties(Map.of());
         Path properties = cluster.files().properties(NodeName.ZOOKEEPER);
         Thread.ofPlatform().daemon().name("zookeeper").start(() -> zooKeeper.accept(properties));
         Readiness readiness = new Readiness(cluster, START_TIMEOUT_MS);

@@ -28,7 +28,7 @@ public final class WarmUpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        spec.parent().subcommands().values().forEach(CommandLine::getUsageMessage);
+
         PrintWriter out = spec.commandLine().getOut();
         CommandLine zooKeeper = spec.parent().subcommands().get("zookeeper");
         RecordedCluster cluster =

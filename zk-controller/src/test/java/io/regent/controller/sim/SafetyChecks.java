@@ -227,7 +227,11 @@ final class SafetyChecks {
         TopicId id = new TopicId(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits());
         List<Integer> before = committed.getOrDefault(Replica.of(id, partition.partition()), List.of());
         check(
-                uncleanAllowed || log.startsWith(before),
+                uncleanAllowed
+                        || removedByHand
+                                .getOrDefault(partition.topic(), Set.of())
+                                .contains(id)
+                        || log.startsWith(before),
                 "acknowledged records of {} are lost: leader {} has {}, acknowledged were {}",
                 partition,
                 broker,

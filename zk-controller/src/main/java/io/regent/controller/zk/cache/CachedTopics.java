@@ -134,6 +134,32 @@ final class CachedTopics {
         return observed;
     }
 
+    /** Those of these topics that do not have this id, as last read. */
+    List<ObservedTopic> goneOrReplaced(Map<String, TopicId> expected) {
+        List<ObservedTopic> observed = new ArrayList<>();
+        expected.forEach((name, id) -> {
+            Optional<TopicImage> found = image.topic(name);
+            if (found.filter(topic -> topic.id().equals(id)).isEmpty()) {
+                observed.add(observed(name, id, found.map(CachedTopics::withoutStates)));
+            }
+        });
+        return observed;
+    }
+
+    private static TopicImage withoutStates(TopicImage topic) {
+        Assignment[] assignments = IntStream.range(0, topic.partitionCount())
+                .mapToObj(topic::assignment)
+                .toArray(Assignment[]::new);
+        return topic.isUnreadable()
+                ? topic
+                : of(
+                        topic.name(),
+                        new TopicZnode.Content(topic.id(), assignments),
+                        topic.config(),
+                        topic.version(),
+                        Optional.empty());
+    }
+
     private ObservedTopic drop(ImageEditor editor, TopicImage cached) {
         String path = TopicZnode.path(cached.name());
         editor.removeTopic(cached.name());
@@ -160,7 +186,10 @@ final class CachedTopics {
     }
 
     private ObservedTopic observed(String name, Optional<TopicImage> cached, Optional<TopicImage> seen) {
-        TopicId before = cached.map(TopicImage::id).orElse(TopicId.NONE);
+        return observed(name, cached.map(TopicImage::id).orElse(TopicId.NONE), seen);
+    }
+
+    private ObservedTopic observed(String name, TopicId before, Optional<TopicImage> seen) {
         boolean needsId = seen.isPresent() && !seen.get().id().isPresent() && !isUnreadable(TopicZnode.path(name));
         return new ObservedTopic(name, before, seen, needsId ? newId.get() : TopicId.NONE);
     }

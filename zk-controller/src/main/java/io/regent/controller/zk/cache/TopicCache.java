@@ -15,6 +15,7 @@ import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,6 +89,8 @@ public final class TopicCache {
     private final TopicCacheMetrics metrics;
     /** Topics to report after their next read even if they have not changed. */
     private final Set<String> alwaysReported = new HashSet<>();
+    /** The ids of topics that this term has created, until they are read. */
+    private final Map<String, TopicId> created = new HashMap<>();
 
     private final BurstDetector bursts;
 
@@ -163,6 +167,7 @@ public final class TopicCache {
 
     /** Another node is the active controller, or none. */
     public void follow() {
+        created.clear();
         phase = Phase.FOLLOWING;
         if (watchesPaused && handle != null) {
             watchAndMarkAll();
@@ -266,6 +271,13 @@ public final class TopicCache {
         }
     }
 
+    /** This node's term has created a topic. If somebody removes or replaces it before it is read, that is reported all the same. */
+    public void created(String topic, TopicId id) {
+        created.put(topic, id);
+        dirty.markTopic(topic);
+        scheduleRead();
+    }
+
     private void watchAndMarkAll() {
         watchesPaused = false;
         dirty.markAll(cached.image());
@@ -345,16 +357,21 @@ public final class TopicCache {
         List<String> paths = new ArrayList<>(2 * names.size());
         names.forEach(name -> paths.add(TopicZnode.path(name)));
         names.forEach(name -> paths.add(ConfigZnode.topicPath(name)));
-        return readAll(paths, read -> topicsRead(names, read), () -> names.forEach(dirty::markTopic));
+        // A read that was sent before a topic was created says nothing of it.
+        Map<String, TopicId> expected =
+                names.stream().filter(created::containsKey).collect(Collectors.toMap(name -> name, created::get));
+        return readAll(paths, read -> topicsRead(names, read, expected), () -> names.forEach(dirty::markTopic));
     }
 
-    private void topicsRead(List<String> names, List<Optional<Znode>> read) {
+    private void topicsRead(List<String> names, List<Optional<Znode>> read, Map<String, TopicId> expected) {
         List<String> unreadable = names.stream()
                 .map(TopicZnode::path)
                 .filter(cached::isUnreadable)
                 .toList();
         reportTopics(cached.topicsRead(names, read, alwaysReported));
         names.forEach(alwaysReported::remove);
+        expected.forEach(created::remove);
+        reportTopics(cached.goneOrReplaced(expected));
         reportRepaired(unreadable);
     }
 

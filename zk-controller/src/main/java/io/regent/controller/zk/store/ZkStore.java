@@ -16,8 +16,11 @@ import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.RegistrationMarks;
 import io.regent.controller.zk.registry.SilenceReporter;
 import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.TopicZnode;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +66,9 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     private boolean closed;
     /** Writes for this node's term; null while it is not the active controller. */
     private Committer committer;
+
+    /** The writes of the commits that are not durable yet, by ticket. */
+    private final Map<Long, List<Write>> committing = new HashMap<>();
 
     private long lastWriteMs;
     /** The topics in the last report of deletion markers. */
@@ -170,6 +176,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         session.thread().execute(() -> {
             if (isActive(term)) {
                 lastWriteMs = session.thread().nowMs();
+                committing.put(ticket, writes);
                 committer.commit(ticket, writes);
                 topicCache.pauseWatchesFor(committer.writesInARow());
             } else {
@@ -320,6 +327,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             committer.stop("the term is over");
         }
         committer = null;
+        committing.clear();
         deferredDeletions = Optional.empty();
         topicCache.follow();
     }
@@ -335,8 +343,24 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     }
 
     private void written(StoreEvent event) {
+        if (event instanceof StoreEvent.Committed(Term term, long ticket) && isActive(term)) {
+            committing.remove(ticket).forEach(this::noteIfNewTopic);
+        }
         report(event);
         resumeWatchesWhenIdle();
+    }
+
+    private void noteIfNewTopic(Write write) {
+        if (write instanceof Write.Create(String path, byte[] data)) {
+            String name = path.substring(path.lastIndexOf('/') + 1);
+            if (path.equals(TopicZnode.path(name))) {
+                try {
+                    topicCache.created(name, TopicZnode.decode(name, data).id());
+                } catch (BadZnodeException e) {
+                    badZnodes.report(e);
+                }
+            }
+        }
     }
 
     private void resumeWatchesWhenIdle() {

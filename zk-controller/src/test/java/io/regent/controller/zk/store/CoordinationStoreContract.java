@@ -123,6 +123,24 @@ abstract class CoordinationStoreContract {
     }
 
     @Test
+    void aTopicOfThisTermThatIsGoneBeforeItWasReadIsReportedWithItsId() {
+        Node node = new Node(1);
+        String path = "/brokers/topics/brief";
+
+        // In one multi, so that no read comes in between.
+        node.commit(node.win(), 1, new Write.Create(path, bytes(TOPIC)), new Write.Delete(path, 0));
+
+        StoreEvent.Observed report =
+                node.await(StoreEvent.Observed.class, each -> each.event() instanceof Event.TopicsObserved);
+        assertThat(((Event.TopicsObserved) report.event()).topics())
+                .singleElement()
+                .satisfies(topic -> {
+                    assertThat(topic.found()).isEmpty();
+                    assertThat(topic.idBefore()).hasToString("WdYo0njZQ7q8V4Qbzl5IYA");
+                });
+    }
+
+    @Test
     void oneCandidateWinsAndEachTermHasAHigherEpoch() {
         Node one = new Node(1);
         Node other = new Node(2);

@@ -42,15 +42,15 @@ public final class BrokerChannels implements BrokerLink {
     private final BrokerTransport transport;
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.controller", "ControllerChannelManager");
     private final Map<Integer, BrokerChannel> channels = new ConcurrentHashMap<>();
-    /** The brokers that have had a channel in this term. */
-    private final Set<Integer> contacted = new HashSet<>();
 
     private final Object distributing = new Object();
 
     private Consumer<LinkEvent> listener = event -> {};
     private UnansweredRequests unanswered;
-    /** Whether the first decision of the term is completely announced. A broker that registers after that has just started. */
+    /** Whether the first decision of the term is completely announced. */
     private boolean isSettled;
+    /** Whether the term has its first live brokers. One that registers after that has just started. */
+    private boolean hasBrokers;
 
     /** Channels over Netty. */
     public BrokerChannels(LinkSettings settings) {
@@ -95,6 +95,7 @@ public final class BrokerChannels implements BrokerLink {
                 channel.registered(broker, reachableAt(term, broker));
             }
         }
+        hasBrokers |= !live.isEmpty();
     }
 
     /** Connects to this node's own broker and disconnects, since the first connection of a JVM is by far its slowest. Any thread. */
@@ -134,9 +135,8 @@ public final class BrokerChannels implements BrokerLink {
                 this::served);
         channels.put(broker.id(), channel);
         boolean isBroker = settings.unregistered().filter(broker::equals).isEmpty();
-        // One that has registered again may know the live brokers from this term, and nothing else.
-        boolean hasStarted = !contacted.add(broker.id()) || isSettled;
-        channel.open(reachableAt(term, broker), hasStarted && isBroker);
+
+        channel.open(reachableAt(term, broker), (hasBrokers || isSettled) && isBroker);
     }
 
     @Override
@@ -269,7 +269,7 @@ public final class BrokerChannels implements BrokerLink {
         List.copyOf(channels.keySet()).forEach(this::drop);
         unanswered = null;
         isSettled = false;
-        contacted.clear();
+        hasBrokers = false;
     }
 
     @Override

@@ -231,7 +231,13 @@ final class Convergence {
         Set<Integer> known = node.broker().liveBrokers();
         expect(known.equals(live), "the live brokers in the metadata of broker {} are {}", node.id(), known);
         world.safetyChecks().states().forEach((partition, state) -> {
-            if (world.safetyChecks().isRewritten(partition) || isGoing(partition.topic())) {
+            // A topic that is replaced by hand during a commit may get the state of a partition that it does not have.
+            boolean isOrphan = world.safetyChecks().wasRemovedByHand(partition.topic())
+                    && world.safetyChecks()
+                            .topic(partition.topic())
+                            .filter(topic -> partition.partition() >= topic.assignments().length)
+                            .isPresent();
+            if (isOrphan || world.safetyChecks().isRewritten(partition) || isGoing(partition.topic())) {
                 return;
             }
             UpdateMetadataPartitionState metadata = node.broker().metadata().get(partition);

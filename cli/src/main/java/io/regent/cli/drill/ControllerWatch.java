@@ -30,7 +30,8 @@ final class ControllerWatch implements AutoCloseable {
         void elected(ActiveController controller, long nanos);
     }
 
-    private final ZooKeeperView view;
+    private final String connectString;
+    private volatile ZooKeeperView view;
     private volatile Listener listener;
     private final ExecutorService reader = Executors.newSingleThreadExecutor(runnable -> {
         Thread thread = new Thread(runnable, "controller-reader");
@@ -39,7 +40,12 @@ final class ControllerWatch implements AutoCloseable {
     });
 
     ControllerWatch(String connectString) {
-        this.view = ZooKeeperView.connect(connectString, CONNECT_TIMEOUT_MS);
+        this.connectString = connectString;
+        connect();
+    }
+
+    private void connect() {
+        view = ZooKeeperView.connect(connectString, CONNECT_TIMEOUT_MS);
         arm(EventType.None);
     }
 
@@ -48,9 +54,15 @@ final class ControllerWatch implements AutoCloseable {
         this.listener = next;
     }
 
-    /** The current active controller. */
+    /** The current active controller. If an outage of ZooKeeper has cost the session, the watch goes on in a new one. */
     ActiveController controller() {
-        return view.controller();
+        try {
+            return view.controller();
+        } catch (CommandFailure sessionLost) {
+            view.close();
+            connect();
+            return view.controller();
+        }
     }
 
     ZooKeeper client() {

@@ -211,6 +211,8 @@ class ReplicationTest {
         elect(1, 1, 1);
         append(one, "a", "b", "c");
         awaitSame(one, two);
+        // First, or its fetcher might fetch the records again.
+        two.stopReplica(1, false);
         two.logs.truncateFullyAndStartAt(PARTITION, 0, OptionalLong.empty());
 
         elect(2, 2, 2);

@@ -1,7 +1,6 @@
 package io.regent.metadata.znode;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.SortedMap;
@@ -27,7 +26,7 @@ public final class ConfigZnode {
      * The data of a topic without overrides, as most topics have it. Comparing with it saves a node that has just started the
      * parsing of thousands of znodes.
      */
-    private static final byte[] NO_OVERRIDES = "{\"version\":1,\"config\":{}}".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] NO_OVERRIDES = PlainJson.token("{\"version\":1,\"config\":{}}");
 
     private ConfigZnode() {}
 

@@ -14,6 +14,12 @@ public final class PartitionStateZnode {
 
     private static final int USUAL_BYTES = 128;
 
+    private static final byte[] LEADER = PlainJson.token("\"leader\":");
+    private static final byte[] LEADER_EPOCH = PlainJson.token("\"leader_epoch\":");
+    private static final byte[] CONTROLLER_EPOCH = PlainJson.token("\"controller_epoch\":");
+    private static final byte[] VERSION = PlainJson.token("\"version\":");
+    private static final byte[] ISR = PlainJson.token("\"isr\":");
+
     private PartitionStateZnode() {}
 
     /** The parent of all partitions' znodes of a topic. */
@@ -63,9 +69,43 @@ public final class PartitionStateZnode {
      * @param znodeVersion the znode's {@code dataVersion}, which becomes the partition epoch
      */
     public static PartitionState decode(PartitionId partition, byte[] data, int znodeVersion) throws BadZnodeException {
-
+        PartitionState usual = data == null ? null : usualState(new PlainJson(data), znodeVersion);
+        if (usual != null) {
+            return usual;
+        }
         String path = path(partition);
         return Json.read(path, data, json -> state(new Fields(path, json), znodeVersion));
+    }
+
+    /** The same as {@link #state} for JSON in the usual form; null if {@link #state} must parse it. */
+    static PartitionState usualState(PlainJson json, int znodeVersion) {
+        int leader = PlainJson.UNUSUAL;
+        int leaderEpoch = PlainJson.UNUSUAL;
+        int controllerEpoch = PlainJson.UNUSUAL;
+        int format = PlainJson.UNUSUAL;
+        Replicas isr = null;
+        if (!json.takes('{')) {
+            return null;
+        }
+        do {
+            if (leader == PlainJson.UNUSUAL && json.takes(LEADER)) {
+                leader = json.number();
+            } else if (leaderEpoch == PlainJson.UNUSUAL && json.takes(LEADER_EPOCH)) {
+                leaderEpoch = json.number();
+            } else if (controllerEpoch == PlainJson.UNUSUAL && json.takes(CONTROLLER_EPOCH)) {
+                controllerEpoch = json.number();
+            } else if (format == PlainJson.UNUSUAL && json.takes(VERSION)) {
+                format = json.number();
+            } else if (isr == null && json.takes(ISR)) {
+                isr = json.replicas();
+            } else {
+                return null;
+            }
+        } while (json.takes(','));
+        boolean isWhole = json.takes('}') && json.isAllUsual() && isr != null && format != PlainJson.UNUSUAL;
+        return isWhole && leader >= PartitionState.NO_LEADER && leaderEpoch >= 0 && controllerEpoch >= 0
+                ? new PartitionState(leader, leaderEpoch, isr, LeaderRecovery.RECOVERED, controllerEpoch, znodeVersion)
+                : null;
     }
 
     private static PartitionState state(Fields fields, int znodeVersion) throws IOException, BadZnodeException {

@@ -5,6 +5,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,6 +30,15 @@ public final class TopicZnode {
     static final int MAX_PARTITIONS = 1_000_000;
 
     private static final int FORMAT_VERSION = 3;
+
+    private static final int USUAL_PARTITIONS = 16;
+
+    private static final byte[] PARTITIONS = PlainJson.token("\"partitions\":");
+    private static final byte[] TOPIC_ID = PlainJson.token("\"topic_id\":");
+    private static final byte[] NONE_ADDING = PlainJson.token("\"adding_replicas\":{}");
+    private static final byte[] NONE_REMOVING = PlainJson.token("\"removing_replicas\":{}");
+    private static final byte[] VERSION = PlainJson.token("\"version\":");
+    private static final byte[] NAME_END = PlainJson.token("\":");
 
     private TopicZnode() {}
 
@@ -72,9 +82,81 @@ public final class TopicZnode {
     }
 
     public static Content decode(String topic, byte[] data) throws BadZnodeException {
-
+        Content usual = data == null ? null : usualContent(new PlainJson(data));
+        if (usual != null) {
+            return usual;
+        }
         String path = path(topic);
         return Json.read(path, data, json -> content(path, new Fields(path, json)));
+    }
+
+    /**
+     * The same as {@link #content} for a topic in the usual form that is not being reassigned; null if {@link #content} must
+     * parse it.
+     */
+    static Content usualContent(PlainJson json) {
+        TopicId id = null;
+        Assignment[] assignments = null;
+        boolean adding = false;
+        boolean removing = false;
+        int format = PlainJson.UNUSUAL;
+        if (!json.takes('{')) {
+            return null;
+        }
+        do {
+            if (assignments == null && json.takes(PARTITIONS)) {
+                assignments = usualPartitions(json);
+            } else if (id == null && json.takes(TOPIC_ID)) {
+                id = usualId(json.text());
+            } else if (!adding && json.takes(NONE_ADDING)) {
+                adding = true;
+            } else if (!removing && json.takes(NONE_REMOVING)) {
+                removing = true;
+            } else if (format == PlainJson.UNUSUAL && json.takes(VERSION)) {
+                format = json.number();
+            } else {
+                return null;
+            }
+        } while (json.takes(','));
+        boolean isWhole = json.takes('}') && json.isAllUsual() && format != PlainJson.UNUSUAL;
+        return isWhole && id != null && assignments != null ? new Content(id, assignments) : null;
+    }
+
+    private static TopicId usualId(String text) {
+        try {
+            return text == null ? null : TopicId.parse(text);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static Assignment[] usualPartitions(PlainJson json) {
+        Assignment[] assignments = new Assignment[USUAL_PARTITIONS];
+        int count = 0;
+        if (!json.takes('{')) {
+            return null;
+        }
+        do {
+            int number = json.takes('"') ? json.number() : PlainJson.UNUSUAL;
+            Replicas replicas = json.takes(NAME_END) ? json.replicas() : null;
+            if (number < 0 || number >= MAX_PARTITIONS || replicas == null || replicas.isEmpty()) {
+                return null;
+            }
+            if (number >= assignments.length) {
+                assignments = Arrays.copyOf(assignments, Math.max(number + 1, 2 * assignments.length));
+            }
+            if (assignments[number] != null) {
+                return null;
+            }
+            assignments[number] = Assignment.of(replicas);
+            count = Math.max(count, number + 1);
+        } while (json.takes(','));
+        if (!json.takes('}')) {
+            return null;
+        }
+        Assignment[] all = Arrays.copyOf(assignments, count);
+        Arrays.setAll(all, number -> all[number] == null ? Assignment.NONE : all[number]);
+        return all;
     }
 
     private static Content content(String path, Fields fields) throws IOException, BadZnodeException {

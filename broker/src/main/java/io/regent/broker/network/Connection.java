@@ -9,6 +9,8 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -293,6 +295,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
      */
     private void writeResponses() {
         boolean wrote = false;
+        List<Exchange> completed = new ArrayList<>(1);
         boolean wasFull = !exchanges.acceptsNext();
         try {
             Exchange head = exchanges.answeredHead();
@@ -310,6 +313,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                     }
                 }
                 metrics.completed(head);
+                completed.add(head);
                 exchanges.removeHead();
                 transferEnded();
                 head = exchanges.answeredHead();
@@ -323,6 +327,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         if (wrote) {
             context.flush();
         }
+        // After the flush: the peer need not wait for the histograms.
+        completed.forEach(metrics::sent);
         queuedResponses = exchanges.answered();
         countTransfer();
         if (wasFull && exchanges.acceptsNext()) {

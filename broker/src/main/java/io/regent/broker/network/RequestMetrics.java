@@ -38,14 +38,18 @@ final class RequestMetrics implements AutoCloseable {
         channel.newGauge(QUEUE_SIZE, dispatchers::queued);
     }
 
-    /** Called when the response, if there is one, has been written to the socket. */
-    void completed(Exchange exchange) {
-        Request request = exchange.request();
+    /** Records the times of a request whose response, if there is one, has been written to the socket. */
+    void sent(Exchange exchange) {
         RequestTimes times = exchange.times();
-        count(request);
-        for (String name : namesOf(request)) {
+        for (String name : namesOf(exchange.request())) {
             durations.computeIfAbsent(name, Durations::new).update(times, exchange.frameBytes());
         }
+    }
+
+    /** Counts a request and the errors in its response. */
+    void completed(Exchange exchange) {
+        Request request = exchange.request();
+        count(request);
         EncodedResponse response = exchange.response();
         if (response != null) {
             response.errorCounts()

@@ -69,7 +69,7 @@ final class HeapTrim {
                 && committedBytes - baselineBytes >= WORTH_BYTES;
     }
 
-    /** The heap was collected, and this much is kept: again only when it has grown from here. */
+    /** Records the committed heap after a trim. The next one waits until it has grown again. */
     void trimmed(long committedBytes) {
         baselineBytes = committedBytes;
         quietPeriods = 0;

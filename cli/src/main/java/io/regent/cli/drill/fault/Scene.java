@@ -38,7 +38,7 @@ public interface Scene {
     /** The same, for an event by which a broker fails or returns. */
     void mark(Stage stage, BrokerAddress broker, String text);
 
-    /** Leaves the cluster alone for as long as before each fault. */
+    /** Waits for the time of {@code --pause}. */
     void pause();
 
     /** Waits until a condition holds; false when it does not in time. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A network namespace of Linux. It has no name: a process holds it that waits for the end of this JVM's pipe. So the namespace and
+ * A network namespace of Linux. It has no name, and lasts as long as a child process that ends with this JVM. So the namespace and
  * its devices go with the JVM, however that ends.
  *
  * <p>One thread.

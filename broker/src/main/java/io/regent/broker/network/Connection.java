@@ -318,17 +318,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                 transferEnded();
                 head = exchanges.answeredHead();
             }
+            if (wrote) {
+                context.flush();
+            }
         } catch (Throwable e) {
             // Catches Errors too: otherwise the connection would hang for ever.
             LOG.warn("Closing connection {}: its response cannot be sent", decoder.connectionId(), e);
             closeAfterFlush();
             return;
+        } finally {
+            // After the flush: the peer need not wait for the histograms.
+            completed.forEach(metrics::sent);
         }
-        if (wrote) {
-            context.flush();
-        }
-        // After the flush: the peer need not wait for the histograms.
-        completed.forEach(metrics::sent);
         queuedResponses = exchanges.answered();
         countTransfer();
         if (wasFull && exchanges.acceptsNext()) {

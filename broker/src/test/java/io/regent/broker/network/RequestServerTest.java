@@ -7,17 +7,21 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.AbstractMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListGroupsResponse;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +161,28 @@ class RequestServerTest {
         }
         assertThat(ManagementFactory.getPlatformMBeanServer().isRegistered(rate))
                 .isFalse();
+    }
+
+    @Test
+    void theLastResponseBeforeADisconnectIsTimed() throws Exception {
+        ObjectName totalTime = new ObjectName("kafka.network:type=RequestMetrics,name=TotalTimeMs,request=Produce");
+        MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+        List<Request> waiting = new CopyOnWriteArrayList<>();
+        try (TestServer server = TestServer.start(waiting::add);
+                TestClient client = server.connect()) {
+            RequestHeader answered = client.send(RequestOrderTest.produce((short) -1), 1);
+            client.send(RequestOrderTest.produce((short) 0), 2);
+            await().until(() -> waiting.size() == 2);
+
+            waiting.getLast().disconnect("its records were refused");
+            waiting.getFirst().reply(new ProduceResponse(new ProduceResponseData()));
+
+            client.receive(answered);
+            assertThat(client.isClosedByServer()).isTrue();
+            await().ignoreExceptions()
+                    .untilAsserted(() ->
+                            assertThat(beans.getAttribute(totalTime, "Count")).isEqualTo(1L));
+        }
     }
 
     @Test

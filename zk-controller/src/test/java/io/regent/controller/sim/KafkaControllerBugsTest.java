@@ -258,6 +258,24 @@ class KafkaControllerBugsTest {
         await(() -> !world.safetyChecks().topics().containsKey("t"));
     }
 
+    // ZOOKEEPER-4508
+    @Test
+    void anOutageInWhichZooKeepersClientsGiveUpCostsNoRegistrationAndNoTerm() {
+        world.pass(SESSION_MS);
+        int term = world.safetyChecks().controllerEpoch();
+        var registrations = activeController().loop().status().image().brokers();
+
+        world.zooKeeper().fail();
+        world.pass(10 * SESSION_MS);
+        world.zooKeeper().recover();
+        world.pass(2 * SESSION_MS);
+
+        assertThat(world.zooKeeper().keptSessions())
+                .isGreaterThanOrEqualTo(world.nodes().size());
+        assertThat(world.safetyChecks().controllerEpoch()).isEqualTo(term);
+        assertThat(activeController().loop().status().image().brokers()).isEqualTo(registrations);
+    }
+
     // KAFKA-1305, KAFKA-9189
     @Test
     void aNodeShutsDownInGoodOrderThoughZooKeeperIsAway() {

@@ -255,12 +255,19 @@ final class RandomEvents {
     private void partitionFromZooKeeper() {
         SimNode node = oftenTheController();
         if (node.isUp()) {
-            int ms = clock.chance(LONGEST_OUTAGE_MS);
+            int ms = withoutZooKeeperMs();
             world.trace().add("node " + node.id() + " reaches no ZooKeeper for " + ms + " ms");
             SimSession session = node.session();
             session.setReachable(false);
             clock.after(ms, () -> session.setReachable(true));
         }
+    }
+
+    /** Some outages last so long that ZooKeeper's client gives up by its own clock. */
+    private int withoutZooKeeperMs() {
+        return clock.oneIn(5)
+                ? SimSession.clientLimitMs(SimNode.SESSION_TIMEOUT_MS) + clock.chance(2_000)
+                : clock.chance(LONGEST_OUTAGE_MS);
     }
 
     private void expire() {
@@ -288,7 +295,7 @@ final class RandomEvents {
     }
 
     private void failEnsemble() {
-        int ms = clock.chance(LONGEST_OUTAGE_MS);
+        int ms = withoutZooKeeperMs();
         world.trace().add("ZooKeeper is away for " + ms + " ms");
         world.zooKeeper().fail();
         clock.after(ms, world.zooKeeper()::recover);

@@ -26,10 +26,12 @@ final class SimCounters {
      * @param liveEvicted a running broker lost its registration because it was reported dead
      * @param hung a heartbeat found a paused node
      * @param silent a running broker lost its registration because it was silent to most others
+     * @param kept a session went on after ZooKeeper's client had given it up
      */
-    record Counts(int takeovers, int warm, int supplanted, int liveDeposed, int liveEvicted, int hung, int silent) {
+    record Counts(
+            int takeovers, int warm, int supplanted, int liveDeposed, int liveEvicted, int hung, int silent, int kept) {
 
-        static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, 0);
+        static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, 0, 0);
 
         Counts plus(Counts other) {
             return new Counts(
@@ -39,14 +41,16 @@ final class SimCounters {
                     liveDeposed + other.liveDeposed,
                     liveEvicted + other.liveEvicted,
                     hung + other.hung,
-                    silent + other.silent);
+                    silent + other.silent,
+                    kept + other.kept);
         }
 
         @Override
         public String toString() {
             return takeovers + " takeovers, " + warm + " of them warm, " + supplanted + " by preferred nodes; "
                     + liveDeposed + " live controllers deposed, " + liveEvicted + " live brokers evicted, " + hung
-                    + " times a node was found to hang, " + silent + " live brokers evicted as silent";
+                    + " times a node was found to hang, " + silent + " live brokers evicted as silent, " + kept
+                    + " sessions kept by a new client";
         }
     }
 
@@ -55,11 +59,11 @@ final class SimCounters {
     }
 
     Counts counts() {
-        return counts;
+        return counts.plus(new Counts(0, 0, 0, 0, 0, 0, 0, world.zooKeeper().keptSessions()));
     }
 
     void hungWasFound() {
-        counts = counts.plus(new Counts(0, 0, 0, 0, 0, 1, 0));
+        counts = counts.plus(new Counts(0, 0, 0, 0, 0, 1, 0, 0));
     }
 
     /** A transaction was committed. */
@@ -88,13 +92,13 @@ final class SimCounters {
         boolean isBetter = winning.map(node -> node.role().isPreferred()).orElse(false)
                 && !owner.map(node -> node.role().isPreferred()).orElse(true);
         if (change.path().equals(ControllerZnode.PATH) && isBetter) {
-            counts = counts.plus(new Counts(0, 0, 1, 0, 0, 0, 0));
+            counts = counts.plus(new Counts(0, 0, 1, 0, 0, 0, 0, 0));
         } else if (change.path().equals(ControllerZnode.PATH) && runs) {
-            counts = counts.plus(new Counts(0, 0, 0, 1, 0, 0, 0));
+            counts = counts.plus(new Counts(0, 0, 0, 1, 0, 0, 0, 0));
         } else if (change.path().startsWith(BROKERS) && runs) {
             boolean isSilent = world.brokerSafetyChecks()
                     .deregistered(owner.get().id(), change.before().czxid());
-            counts = counts.plus(new Counts(0, 0, 0, 0, 1, 0, isSilent ? 1 : 0));
+            counts = counts.plus(new Counts(0, 0, 0, 0, 1, 0, isSilent ? 1 : 0, 0));
         }
     }
 
@@ -107,7 +111,7 @@ final class SimCounters {
             world.failedMachines().termBegins();
             int states = world.safetyChecks().states().size();
             boolean warm = states > 0 && 2 * (statesRead(node) - readBefore) <= states;
-            counts = counts.plus(new Counts(1, warm ? 1 : 0, 0, 0, 0, 0, 0));
+            counts = counts.plus(new Counts(1, warm ? 1 : 0, 0, 0, 0, 0, 0, 0));
         }
     }
 

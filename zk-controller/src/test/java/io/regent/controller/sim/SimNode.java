@@ -23,7 +23,7 @@ import org.apache.zookeeper.CreateMode;
 /** One machine of a simulated cluster. Its process may restart many times. It runs a broker, a controller, or both. */
 final class SimNode {
 
-    private static final int SESSION_TIMEOUT_MS = 6_000;
+    static final int SESSION_TIMEOUT_MS = 6_000;
 
     /** So few that the controller pauses its watches during its own writes now and then. */
     private static final int MANY_WRITES = 4;

@@ -99,13 +99,22 @@ public final class SimSession implements ZkSession {
         }
     }
 
+    /** After so long without a server, ZooKeeper's client gives up by its own clock. */
+    static int clientLimitMs(int sessionTimeoutMs) {
+        return sessionTimeoutMs * 4 / 3;
+    }
+
+    private boolean hasClientGivenUp() {
+        return ensemble.clock().nowMs() - lostMs >= clientLimitMs(settings.sessionTimeoutMs());
+    }
+
     private void connect() {
         if (closed || (connection != null && connection.isOpen())) {
             return;
         }
         SimClock clock = ensemble.clock();
-        if (clock.nowMs() - lostMs >= settings.sessionTimeoutMs() * 4L / 3) {
-            // ZooKeeper's client has given up, and the next one has seen nothing yet.
+        if (hasClientGivenUp()) {
+            // The next client has the session's id and password, and has seen nothing yet.
             seenZxid = 0;
         }
         SimServer server =
@@ -135,6 +144,9 @@ public final class SimSession implements ZkSession {
             network.execute(this::ended);
             connection = null;
             return;
+        }
+        if (!isNew && hasClientGivenUp()) {
+            ensemble.countKeptSession();
         }
         SimZkHandle opened = isNew ? new SimZkHandle(this, joined.id()) : made;
         next.serve(joined);

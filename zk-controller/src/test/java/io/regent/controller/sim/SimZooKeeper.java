@@ -37,6 +37,7 @@ public final class SimZooKeeper {
     private long zxid;
     private long lastSession = 0x1000;
     private boolean leading = true;
+    private int keptSessions;
 
     /** A committed transaction of this session; its request is answered when it is applied. */
     record Txn(long zxid, long session, List<SimTree.Change> changes, SimRequest<?> request) {}
@@ -113,6 +114,15 @@ public final class SimZooKeeper {
         session.connection = connection;
         session.heardMs = clock.nowMs();
         return true;
+    }
+
+    void countKeptSession() {
+        keptSessions++;
+    }
+
+    /** How often a new client has continued a session that the one before it had given up. */
+    int keptSessions() {
+        return keptSessions;
     }
 
     /** A write, or a sync, has reached the leader over this connection. */

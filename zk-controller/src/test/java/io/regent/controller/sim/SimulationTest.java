@@ -64,6 +64,11 @@ class SimulationTest {
                     + explained(failed.get(0).seed()));
         }
         assertThat(results).hasSize(count);
+        if (count >= SEEDS) {
+            // Trouble that the seeds hardly ever reach is not tested.
+            assertThat(counts.silent()).as(counts.toString()).isPositive();
+            assertThat(counts.kept()).as(counts.toString()).isPositive();
+        }
     }
 
     private static List<Simulation.Result> runAll(long first, int count) throws Exception {

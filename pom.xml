@@ -64,7 +64,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.102.0</palantir.version>
     <!-- A hung test must end. What is set up for a whole class may first have the classes of all nodes archived. -->
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dregent.no.warm.up=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dregent.no.warm.up=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
     <!-- Tests tagged so take minutes each and have a command of their own: mvn verify -Plong -->
     <test.excluded>long</test.excluded>
   </properties>

@@ -135,10 +135,8 @@ class SessionKeeperTest {
             proxy.restore();
             awaitReconnect();
 
-            // The first such request shows that a server is old, and costs the connection.
-            await().atMost(PATIENCE)
-                    .until(() -> outcome(watch(AddWatchMode.PERSISTENT_RECURSIVE, events))
-                            .equals(old ? Code.UNIMPLEMENTED.toString() : "done"));
+            String expected = old ? Code.UNIMPLEMENTED.toString() : "done";
+            await().atMost(PATIENCE).until(() -> watchTree(events), expected::equals);
             assertThat(outcome(watch(AddWatchMode.PERSISTENT, events))).isEqualTo("done");
             assertThat(handle.readAll(List.of(MINE, "/none")).get(10, TimeUnit.SECONDS))
                     .hasSize(2);
@@ -147,6 +145,16 @@ class SessionKeeperTest {
             await().atMost(PATIENCE).until(() -> events.contains(MINE));
         }
         assertKept();
+    }
+
+    /** The first such request shows that a server is old, and costs the connection. Returns when the session is connected. */
+    private String watchTree(List<String> events) {
+        states.clear();
+        String outcome = outcome(watch(AddWatchMode.PERSISTENT_RECURSIVE, events));
+        if (outcome.equals(Code.CONNECTIONLOSS.toString())) {
+            awaitReconnect();
+        }
+        return outcome;
     }
 
     private CompletableFuture<Void> watch(AddWatchMode mode, List<String> events) {

@@ -57,8 +57,11 @@ final class SimSilence {
         long missing = answers.values().stream()
                 .filter(last -> nowMs - last.lastMs() >= world.silenceTimeoutMs() - INTERVAL_MS)
                 .count();
+        // The check must not ask the rule that it checks.
+        if (2 * missing <= answers.size()) {
+            silent.forEach(other -> world.brokerSafetyChecks().silent(node.id(), other.brokerEpoch()));
+        }
         PeerWatch.Silence now = PeerWatch.Silence.of(silent, missing, answers.size());
-        now.nodes().forEach(other -> world.brokerSafetyChecks().silent(node.id(), other.brokerEpoch()));
         if (!now.equals(reported)) {
             reported = now;
             peers.report(now);

@@ -29,7 +29,9 @@ record FullDisk() implements Fault {
     public Expectation expected(Situation before) {
         FailureRules.Limit limit = before.rules()
                 .afterReport("a broker gives up a log directory that takes no records, and others lead its partitions");
-        return new Expectation(Controller.STAYS, false, limit.waitMs(), limit.rule());
+        // The victim restarts to get an empty disk, which ends its term.
+        Controller controller = before.victimIsController() ? Controller.EITHER : Controller.STAYS;
+        return new Expectation(controller, false, limit.waitMs(), limit.rule());
     }
 
     @Override

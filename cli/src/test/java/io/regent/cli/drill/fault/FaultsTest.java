@@ -234,6 +234,16 @@ class FaultsTest {
     }
 
     @Test
+    void aFullDiskMayEndTheTermOnlyOfTheBrokerThatRestartsForANewOne() {
+        FailureRules rules = new FailureRules(Map.of(), 3);
+        Expectation ofController = new FullDisk().expected(new Situation(rules, true, 1));
+        Expectation ofAnother = new FullDisk().expected(new Situation(rules, false, 1));
+
+        assertThat(ofController.differences(0, true)).isEmpty();
+        assertThat(ofAnother.differences(0, true)).containsExactly("the controller did not stay");
+    }
+
+    @Test
     void aReplicaMovesToABrokerThatHasNone() {
         assertThat(ReplicaMoves.moved(List.of(3, 1, 2), List.of(1, 2, 3, 4))).containsExactly(3, 1, 4);
         assertThatThrownBy(() -> ReplicaMoves.moved(List.of(3, 1, 2), List.of(1, 2, 3)))

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,7 +57,8 @@ class CompareIT {
 
     @Test
     void regentIsMeasuredAndTheUsersClusterIsOnlyRead() throws Exception {
-        try (ItCluster own = ItCluster.start(1, Map.of())) {
+        try (ItCluster own = ItCluster.start(1, Map.of());
+                Admin admin = own.admin()) {
             JsonNode systems = compare(
                     "--only=regent",
                     "--drills=controller-killed",
@@ -68,7 +70,7 @@ class CompareIT {
             assertThat(systems.at("/1/metadata/0/epoch").asInt())
                     .isEqualTo(own.controller().epoch());
             assertThat(systems.at("/1/drills")).isEmpty();
-            assertThat(own.admin().listTopics().names().get()).isEmpty();
+            assertThat(admin.listTopics().names().get()).isEmpty();
         }
     }
 

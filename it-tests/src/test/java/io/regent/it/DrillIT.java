@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,7 +131,8 @@ class DrillIT {
     @Tag("long")
     @Test
     void aDrillThatIsInterruptedLeavesNoTopicInTheUsersCluster() throws Exception {
-        try (ItCluster own = ItCluster.start(1, Map.of())) {
+        try (ItCluster own = ItCluster.start(1, Map.of());
+                Admin admin = own.admin()) {
             List<String> command = RegentJvm.command(
                     List.of("-Xmx512m"),
                     "drill",
@@ -151,7 +153,7 @@ class DrillIT {
                 drill.destroyForcibly();
             }
             await().atMost(ItCluster.TIMEOUT)
-                    .until(() -> own.admin().listTopics().names().get(), Set::isEmpty);
+                    .until(() -> admin.listTopics().names().get(), Set::isEmpty);
         }
     }
 }

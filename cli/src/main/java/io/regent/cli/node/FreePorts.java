@@ -1,19 +1,21 @@
 package io.regent.cli.node;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Finds free TCP ports on the loopback address.
  *
- * <p>Stateless; any thread. Reserves nothing: another process may take a port before it is used.
+ * <p>Nobody listens on a picked port before its node has started, or while it is down. So this JVM holds the UDP port of the same
+ * number until it ends, by which other drills and the testkit see that it is taken. Other programs do not. Any thread.
  */
 public final class FreePorts {
     /**
@@ -26,6 +28,9 @@ public final class FreePorts {
 
     /** Enough even if nearly every port is taken; after that, fail. */
     private static final int MAX_ATTEMPTS = 2_000;
+
+    /** Keeps the sockets from the garbage collector, which would close them. */
+    private static final List<DatagramSocket> RESERVATIONS = new CopyOnWriteArrayList<>();
 
     private FreePorts() {}
 
@@ -42,21 +47,29 @@ public final class FreePorts {
     }
 
     /**
-     * Picks random free ports.
+     * Picks random free ports, and reserves them.
      *
      * @throws IOException when there are not that many
      */
     public static List<Integer> free(int count) throws IOException {
-        Set<Integer> found = new HashSet<>();
+        List<Integer> found = new ArrayList<>();
         for (int attempt = 0; attempt < MAX_ATTEMPTS && found.size() < count; attempt++) {
             int candidate = ThreadLocalRandom.current().nextInt(FIRST, LAST);
-            if (!found.contains(candidate) && isFree(candidate)) {
+            if (reserve(candidate) && isFree(candidate)) {
                 found.add(candidate);
             }
         }
         if (found.size() < count) {
             throw new IOException("no " + count + " free TCP ports on the loopback address");
         }
-        return new ArrayList<>(found);
+        return found;
+    }
+
+    private static boolean reserve(int port) {
+        try {
+            return RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (SocketException e) {
+            return false;
+        }
     }
 }

@@ -1,8 +1,11 @@
 package io.regent.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
@@ -20,5 +23,14 @@ class FreePortsTest {
     void freePortsAreDistinctAndOutsideTheEphemeralRange() throws IOException {
         List<Integer> ports = FreePorts.free(10);
         assertThat(ports).hasSize(10).doesNotHaveDuplicates().allMatch(port -> port < 32_768);
+    }
+
+    @Test
+    void aPickedPortIsFreeForItsNodeAndCannotBeReservedAgain() throws IOException {
+        int port = FreePorts.free(1).getFirst();
+
+        assertThat(FreePorts.isFree(port)).isTrue();
+        assertThatThrownBy(() -> new DatagramSocket(port, InetAddress.getLoopbackAddress()).close())
+                .isInstanceOf(BindException.class);
     }
 }

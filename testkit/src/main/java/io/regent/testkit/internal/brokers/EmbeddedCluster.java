@@ -49,6 +49,7 @@ public final class EmbeddedCluster implements RunningCluster {
             task -> Thread.ofPlatform().name("regent-testkit").start(task);
 
     private final Path dir;
+    private final ReservedPorts ports = new ReservedPorts();
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private Optional<TestingServer> zooKeeper = Optional.empty();
     private String zookeeperConnect = "";
@@ -70,12 +71,12 @@ public final class EmbeddedCluster implements RunningCluster {
         if (plan.zookeeperConnect().isEmpty()) {
             // A thousand classes that every broker needs. They take one processor as long as ZooKeeper takes another.
             THREADS.execute(ApiKeys.PRODUCE::latestVersion);
-            zooKeeper = Optional.of(EmbeddedZooKeeper.start(FreePorts.next(), dir.resolve("zookeeper")));
+            zooKeeper = Optional.of(EmbeddedZooKeeper.start(ports.next(), dir.resolve("zookeeper")));
         }
         zookeeperConnect =
                 plan.zookeeperConnect().orElseGet(() -> zooKeeper.orElseThrow().getConnectString());
         for (int id = 1; id <= plan.brokers(); id++) {
-            int port = FreePorts.next();
+            int port = ports.next();
             nodes.put(id, new Node(id, port, properties(plan, id, port)));
         }
         withAllNodes(Node::start);
@@ -220,6 +221,7 @@ public final class EmbeddedCluster implements RunningCluster {
         }
         withAllNodes(Node::close);
         zooKeeper.ifPresent(server -> Utils.closeQuietly(server, "ZooKeeper"));
+        ports.close();
         if (OPEN.isEmpty()) {
             // All brokers share these threads.
             KafkaYammerMetrics.defaultRegistry().shutdown();

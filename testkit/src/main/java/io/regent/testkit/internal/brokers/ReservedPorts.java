@@ -1,13 +1,22 @@
 package io.regent.testkit.internal.brokers;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Finds free TCP ports of the loopback address. Reserves nothing: another process may take a port before it is used. */
-final class FreePorts {
+/**
+ * The TCP ports of one cluster, on the loopback address.
+ *
+ * <p>Nobody listens on such a port before its broker has started, or while it is down. So the UDP port of the same number is held
+ * meanwhile, by which clusters in all JVMs see that it is taken. Other programs do not. Any thread.
+ */
+final class ReservedPorts implements AutoCloseable {
     /** Below every system's ephemeral range, so that no outgoing connection takes the port of a broker that is down. */
     private static final int FIRST = 15_000;
 
@@ -16,16 +25,32 @@ final class FreePorts {
     /** Enough even if nearly every port is taken. */
     private static final int MAX_ATTEMPTS = 2_000;
 
-    private FreePorts() {}
+    private final List<DatagramSocket> reservations = new CopyOnWriteArrayList<>();
 
-    static int next() {
+    /** Reserves a random free port. */
+    int next() {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             int candidate = ThreadLocalRandom.current().nextInt(FIRST, LAST);
-            if (isFree(candidate)) {
+            if (reserve(candidate)) {
                 return candidate;
             }
         }
         throw new IllegalStateException("no free TCP port was found on the loopback address");
+    }
+
+    /** Returns false if the port is reserved already, or a server listens on it. */
+    boolean reserve(int port) {
+        try {
+            reservations.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (SocketException e) {
+            return false;
+        }
+        return isFree(port);
+    }
+
+    @Override
+    public void close() {
+        reservations.forEach(DatagramSocket::close);
     }
 
     private static boolean isFree(int port) {

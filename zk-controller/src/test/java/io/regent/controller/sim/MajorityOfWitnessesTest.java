@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Only from five nodes on are two witnesses fewer than most. Random events seldom cut just two links of one of them. */
+/** With five nodes, two witnesses are no majority. Random events seldom cut exactly two links of one node. */
 class MajorityOfWitnessesTest {
 
     /** Several times the longest timeout for silence. */

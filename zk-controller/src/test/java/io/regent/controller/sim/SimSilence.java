@@ -57,7 +57,7 @@ final class SimSilence {
         long missing = answers.values().stream()
                 .filter(last -> nowMs - last.lastMs() >= world.silenceTimeoutMs() - INTERVAL_MS)
                 .count();
-        // The check must not ask the rule that it checks.
+        // Repeats the rule of Silence.of, so that a fault there fails the check.
         if (2 * missing <= answers.size()) {
             silent.forEach(other -> world.brokerSafetyChecks().silent(node.id(), other.brokerEpoch()));
         }

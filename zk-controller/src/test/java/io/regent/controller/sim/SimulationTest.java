@@ -65,7 +65,7 @@ class SimulationTest {
         }
         assertThat(results).hasSize(count);
         if (count >= SEEDS) {
-            // Trouble that the seeds hardly ever reach is not tested.
+            // The seeds must reach these rare situations.
             assertThat(counts.silent()).as(counts.toString()).isPositive();
             assertThat(counts.kept()).as(counts.toString()).isPositive();
         }

@@ -234,7 +234,7 @@ class FaultsTest {
     }
 
     @Test
-    void aFullDiskMayEndTheTermOnlyOfTheBrokerThatRestartsForANewOne() {
+    void theControllerMustStayUnlessTheFullDiskIsItsOwn() {
         FailureRules rules = new FailureRules(Map.of(), 3);
         Expectation ofController = new FullDisk().expected(new Situation(rules, true, 1));
         Expectation ofAnother = new FullDisk().expected(new Situation(rules, false, 1));

@@ -111,9 +111,10 @@ public final class QuietOutput implements TestExecutionListener {
             return;
         }
         double seconds = (System.nanoTime() - startNanos) / (double) TimeUnit.SECONDS.toNanos(1);
-        System.out.printf(
+        // In one piece: printf writes field by field, and a server that is still stopping would log in between.
+        System.out.print(String.format(
                 "%s %6.1f s %4d tests%s  %s%n",
-                failed > 0 ? "FAILED" : "ok    ", seconds, run, skipped > 0 ? ", " + skipped + " skipped" : "", name);
+                failed > 0 ? "FAILED" : "ok    ", seconds, run, skipped > 0 ? ", " + skipped + " skipped" : "", name));
         if (failed > 0) {
             printKept();
         }

@@ -341,6 +341,14 @@
               <disable>true</disable>
             </statelessTestsetInfoReporter>
             <excludedGroups>${test.excluded}</excludedGroups>
+            <!-- Ends a test that hangs; each wait has a shorter bound of its own. Any test may be the first to start a node,
+                 and then waits for the class archive, which takes minutes on a busy machine. -->
+            <properties>
+              <configurationParameters>
+                junit.jupiter.execution.timeout.testable.method.default=15m
+                junit.jupiter.execution.timeout.lifecycle.method.default=15m
+              </configurationParameters>
+            </properties>
             <systemPropertyVariables>
               <regent.test.output>${project.build.directory}/test-output</regent.test.output>
             </systemPropertyVariables>

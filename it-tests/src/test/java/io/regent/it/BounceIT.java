@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The scenarios of Kafka's own system tests, under acks=all load with three replicas and min.insync.replicas=2: each acknowledged
  * record is consumed once.
  */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class BounceIT {
 
     private static final int MANY_ROUNDS = 5;

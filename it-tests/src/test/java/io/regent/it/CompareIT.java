@@ -13,11 +13,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The compare command without a subcommand. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 @Tag("long")
 class CompareIT {
     @TempDir

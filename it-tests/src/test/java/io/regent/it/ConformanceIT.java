@@ -27,7 +27,6 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A cluster of Apache Kafka 3.9.2 and one of Regent get the same requests, and differ only as {@code docs/conformance.md} says.
  * The tests run in order, as the MBeans show what the scripts have done.
  */
-@Timeout(ItCluster.TEST_LIMIT_S)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConformanceIT {
     private static final List<String> SCRIPTS =

@@ -7,12 +7,10 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmark of controllers as its users run it, on a cluster so small that only the command itself is tested. */
 @Tag("long")
-@Timeout(ItCluster.TEST_LIMIT_S)
 class ControllerBenchIT {
 
     private static final Pattern NOT_MEASURED = Pattern.compile("\"(\\w+(Told|Ruler|Leaders)|keepUp\\w+)Ms\" : \\[ ]");

@@ -9,11 +9,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A preferred node with the role controller only joins two brokers under load, stops, returns and is killed. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class ControllerOnlyIT {
 
     private static final String TOPIC = "orders";

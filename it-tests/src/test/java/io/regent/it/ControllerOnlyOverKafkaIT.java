@@ -16,13 +16,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A preferred Regent node with the role controller only is added to a running cluster of Apache Kafka brokers, and removed again.
  */
-@Timeout(ItCluster.TEST_LIMIT_S)
 @Tag("long")
 class ControllerOnlyOverKafkaIT {
 

@@ -24,14 +24,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The programs by which Apache Kafka tests exactly once, while brokers and their own instances are killed in turn. */
 @Tag("long")
-@Timeout(ItCluster.TEST_LIMIT_S)
 class ExactlyOnceIT {
     private static final String STREAMS = "org.apache.kafka.streams.tests.StreamsEosTest";
     private static final String STREAMS_GROUP = "EosTest";

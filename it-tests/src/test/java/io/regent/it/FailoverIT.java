@@ -14,10 +14,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Kills, pauses and outages under acks=all load: no acknowledged record is lost, and the cluster recovers by itself. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class FailoverIT {
 
     private static final AtomicInteger TOPICS = new AtomicInteger();

@@ -12,10 +12,8 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A paused process under acks=all load: it counts as dead long before its session ends, and rejoins when it resumes. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class HungNodeIT {
 
     private static final String TOPIC = "held";

@@ -59,9 +59,6 @@ final class ItCluster implements AutoCloseable {
     /** Generous, as other tests' processes may run on the same two cores. */
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** Ends a test that hangs. Each wait has a shorter timeout of its own. */
-    static final long TEST_LIMIT_S = 900;
-
     private static final int ZOOKEEPER_TIMEOUT_MS = 20_000;
 
     /** The logs of four nodes fit into the output of a failed class. */

@@ -7,10 +7,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Two Regent brokers with an Apache Kafka broker as the controller, as in a Kafka cluster to which Regent brokers are added. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class KafkaControllerIT {
 
     private static final int KAFKA = 1;

@@ -29,11 +29,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three Apache Kafka brokers under a Regent controller recover by themselves from failures that hit all of them at once. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class KafkaUnderRegentIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     /** Longer than the detection of a death takes, shorter than a session. */

@@ -26,11 +26,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regent's nodes are replaced by Apache Kafka 3.9, which then migrates to KRaft, step by step as docs/leaving.md says. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class LeaveForKRaftIT {
 
     private static final List<Integer> BROKERS = List.of(1, 2);

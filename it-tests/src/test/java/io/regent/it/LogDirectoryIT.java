@@ -13,13 +13,11 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A single broker switches between Apache Kafka and Regent several times, with the same id and log directory. Each finds all data
  * of the other.
  */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class LogDirectoryIT {
 
     private static final int BROKER = 1;

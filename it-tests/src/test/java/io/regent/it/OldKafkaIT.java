@@ -7,13 +7,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Brokers of Apache Kafka 3.0 with a Regent controller. It is the oldest line whose leaders change the ISR through the
  * controller.
  */
-@Timeout(ItCluster.TEST_LIMIT_S)
 @Tag("long")
 class OldKafkaIT {
 

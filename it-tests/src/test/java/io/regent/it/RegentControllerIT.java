@@ -7,10 +7,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Two Apache Kafka brokers with a Regent broker as the controller. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class RegentControllerIT {
 
     private static final int REGENT = 1;

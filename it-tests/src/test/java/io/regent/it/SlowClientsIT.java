@@ -35,14 +35,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * A broker with 512 MB of heap, and a thousand connections that send without reading or byte by byte. It measures how long a record of
  * other clients takes from producer to consumer, before and meanwhile. It needs a quiet machine, so it runs only on request.
  */
-@Timeout(ItCluster.TEST_LIMIT_S)
 @EnabledIfSystemProperty(named = "phase.seconds", matches = "\\d+")
 class SlowClientsIT {
     private static final int CONNECTIONS = 1_000;

@@ -12,10 +12,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Transactions in clusters whose brokers are Apache Kafka's, Regent's, and both. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class TransactionsIT {
     private static final int PARTITIONS = 6;
     private static final String TOPIC = "transfers";

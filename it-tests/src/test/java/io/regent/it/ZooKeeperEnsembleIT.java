@@ -22,10 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Failures of servers in an ensemble of three, under acks=all load: they cost no registration, no term and no record. */
-@Timeout(ItCluster.TEST_LIMIT_S)
 class ZooKeeperEnsembleIT {
 
     private static final String TOPIC = "steady";

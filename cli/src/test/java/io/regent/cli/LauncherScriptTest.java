@@ -123,7 +123,7 @@ class LauncherScriptTest {
     void aClusterSaysThatItsNodesCannotShareAJmxPort() throws Exception {
         assertThat(run(java("25", release("25", "Any")), Map.of("JMX_PORT", "9999"), "cluster", "up"))
                 .anyMatch(line -> line.contains("JMX_PORT"))
-                .noneMatch(line -> line.contains("9999"));
+                .noneMatch(line -> line.contains("jmxremote"));
     }
 
     @Test

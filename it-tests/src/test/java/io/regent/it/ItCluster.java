@@ -35,10 +35,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -120,6 +122,8 @@ final class ItCluster implements AutoCloseable {
             brokerPorts.put(id, ports.get(id));
         }
         Map<String, String> overrides = new HashMap<>(Map.of("offsets.topic.num.partitions", "5"));
+        // Otherwise a short session is also the limit for the first connection of a JVM that has just started.
+        overrides.put("zookeeper.connection.timeout.ms", Integer.toString(ZOOKEEPER_TIMEOUT_MS));
         overrides.putAll(settings);
         ClusterState state = new ClusterState(ports.get(0), brokerPorts, Map.of());
         LocalCluster local = new LocalCluster(new ClusterFiles(directory), launcher, state);
@@ -159,6 +163,20 @@ final class ItCluster implements AutoCloseable {
         Map<Integer, List<Integer>> assignment = new TreeMap<>();
         replicas.forEach(list -> assignment.put(assignment.size(), list));
         return new NewTopic(topic, assignment);
+    }
+
+    /** Waits for a configuration, which brokers apply a moment after a change has been answered. */
+    void awaitConfig(ConfigResource.Type type, String name, Predicate<Config> expected) {
+        ConfigResource resource = new ConfigResource(type, name);
+        try (Admin admin = admin()) {
+            await("the configuration of " + resource)
+                    .until(
+                            () -> admin.describeConfigs(List.of(resource))
+                                    .all()
+                                    .get()
+                                    .get(resource),
+                            expected);
+        }
     }
 
     /** Starts to reassign the partitions of a topic. */

@@ -228,6 +228,17 @@ class LeaveForKRaftIT {
                     .all()
                     .get();
         }
+        // Any node may be the one that describes the configuration of all brokers.
+        BROKERS.forEach(broker -> awaitApplied(broker, "log.cleaner.threads", "2"));
+        awaitApplied(ControllerNode.ID, "log.cleaner.threads", "2");
+        awaitApplied(1, "background.threads", "11");
+    }
+
+    private void awaitApplied(int broker, String key, String value) {
+        cluster.awaitConfig(
+                ConfigResource.Type.BROKER,
+                Integer.toString(broker),
+                config -> value.equals(config.get(key).value()));
     }
 
     private static ClientQuotaAlteration quota(String key, Map<String, String> entity) {

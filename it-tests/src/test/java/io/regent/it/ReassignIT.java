@@ -9,11 +9,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -89,7 +87,7 @@ class ReassignIT {
 
         assertThat(run("--execute", plan, "--throttle", "1000"))
                 .contains("throttle limit was set to 1000 B/s", "Successfully started partition reassignment");
-        awaitConfig(ConfigResource.Type.BROKER, "3", config -> {
+        cluster.awaitConfig(ConfigResource.Type.BROKER, "3", config -> {
             ConfigEntry rate = config.get("follower.replication.throttled.rate");
             return rate != null && rate.value().equals("1000");
         });
@@ -104,9 +102,9 @@ class ReassignIT {
                         "throttled-0 is completed",
                         "Clearing broker-level throttles",
                         "Clearing topic-level throttles");
-        awaitConfig(
+        cluster.awaitConfig(
                 ConfigResource.Type.BROKER, "3", config -> config.get("follower.replication.throttled.rate") == null);
-        awaitConfig(
+        cluster.awaitConfig(
                 ConfigResource.Type.TOPIC,
                 "throttled",
                 config -> config.get("leader.replication.throttled.replicas").isDefault());
@@ -161,7 +159,7 @@ class ReassignIT {
             try (Admin admin = cluster.admin()) {
                 admin.incrementalAlterConfigs(Map.of(resource, crawl)).all().get();
             }
-            awaitConfig(
+            cluster.awaitConfig(
                     ConfigResource.Type.BROKER,
                     broker,
                     config -> crawl.stream()
@@ -186,23 +184,6 @@ class ReassignIT {
                 byte[] value = ByteBuffer.allocate(bytes).putInt(i).array();
                 producer.send(new ProducerRecord<>(topic, value)).get();
             }
-        }
-    }
-
-    /** Waits for a configuration, which brokers apply a moment after the change. */
-    private static void awaitConfig(ConfigResource.Type type, String name, Predicate<Config> expected)
-            throws Exception {
-        ConfigResource resource = new ConfigResource(type, name);
-        try (Admin admin = cluster.admin()) {
-            Awaitility.await("the configuration of " + resource)
-                    .atMost(ItCluster.TIMEOUT)
-                    .ignoreExceptions()
-                    .until(
-                            () -> admin.describeConfigs(List.of(resource))
-                                    .all()
-                                    .get()
-                                    .get(resource),
-                            expected);
         }
     }
 

@@ -115,7 +115,9 @@ function lastFailover({ moments, deaths, at }) {
   let first = moments.length - 1;
   while (first > 0 && !isWorse(first)) first--;
   const death = deaths.at(-1);
-  const newDeath = death && death.at > (moments.at(-1)?.at ?? 0);
+  // A busy broker may notice a death only after the controller has announced all that follows from it.
+  const hasLeft = id => moments.some(moment => moment.live.includes(id)) && !moments.at(-1).live.includes(id);
+  const newDeath = death && death.at > (moments.at(-1)?.at ?? 0) && !hasLeft(death.node);
   if (first <= 0 && !newDeath) return null;
   if (!newDeath) for (let index = first - 1; index > 0 && moments[first].at - moments[index].at < SAME_STORY_MS; index--) if (isWorse(index)) first = index;
   const begun = newDeath ? death.at : moments[first].at;

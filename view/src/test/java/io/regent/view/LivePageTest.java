@@ -103,6 +103,20 @@ class LivePageTest {
     }
 
     @Test
+    void aDeathThatIsNoticedAfterTheFailoverDoesNotHideIt() {
+        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
+        cluster.elect(3);
+        cluster.announce(List.of(1, 3), orders(1, 3));
+        browser.open(endpoint.url(), 1000, 900);
+        await("#steps", "broker 3 is the controller");
+
+        cluster.die(2);
+
+        await("#steps", "broker 2 is found dead");
+        assertThat(browser.text("#steps")).contains("broker 3 is the controller", "all partitions have a leader");
+    }
+
+    @Test
     void itsNumbersAreThoseOfTheJson() {
         cluster.announce(List.of(1, 3), orders(1, 3));
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -40,7 +41,9 @@ class RegentClusterTest {
                 Admin admin = admin(cluster)) {
             write(cluster);
 
-            TopicDescription topic = describe(admin);
+            // A follower may fetch before it has the topic's metadata.
+            TopicDescription topic =
+                    await().atMost(PATIENCE).ignoreExceptions().until(() -> describe(admin), Objects::nonNull);
             assertThat(topic.partitions()).hasSize(6);
             assertThat(topic.partitions())
                     .allSatisfy(
@@ -171,7 +174,9 @@ class RegentClusterTest {
             }
             try (RegentCluster next = builder.start();
                     Admin admin = admin(next)) {
-                assertThat(admin.listTopics().names().get(10, TimeUnit.SECONDS)).contains(TOPIC);
+                await().atMost(PATIENCE)
+                        .untilAsserted(() ->
+                                assertThat(admin.listTopics().names().get()).contains(TOPIC));
             }
         }
     }
@@ -222,9 +227,11 @@ class RegentClusterTest {
         assertThatThrownBy(call::run).isInstanceOf(IllegalStateException.class).hasMessage(message);
     }
 
+    /** The directories of this JVM's clusters. Other JVMs run tests beside it. */
     private static Set<Path> files() throws IOException {
+        String prefix = "regent-testkit-" + ProcessHandle.current().pid() + "-";
         try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-            return files.filter(file -> file.getFileName().toString().startsWith("regent-testkit-"))
+            return files.filter(file -> file.getFileName().toString().startsWith(prefix))
                     .collect(Collectors.toSet());
         }
     }

@@ -56,7 +56,8 @@ public final class EmbeddedCluster implements RunningCluster {
 
     /** Starts the cluster. Returns when it serves. Leaves nothing behind when that fails. */
     public EmbeddedCluster(ClusterPlan plan) throws IOException {
-        dir = Files.createTempDirectory("regent-testkit-");
+        dir = Files.createTempDirectory(
+                "regent-testkit-" + ProcessHandle.current().pid() + "-");
         OPEN.add(this);
         try {
             Startup.during(() -> startAll(plan));

@@ -31,16 +31,16 @@ final class BrokerChannel {
     private static final long METRICS_AFTER_MS = 1_000;
 
     /** How many times in a row this node's own broker waits {@link #YIELD_MS} for the other brokers. */
-    private static final int MAX_YIELDS = 100;
+    static final int MAX_YIELDS = 100;
 
     /** Longer than the time between the announcements of two commits of one decision. */
-    private static final long YIELD_MS = 20;
+    static final long YIELD_MS = 20;
 
     /**
      * The longest time for which the metadata of new partitions waits for their leaders, so that clients see a new topic even if a
      * leader hangs.
      */
-    private static final long MAX_UNSERVED_MS = 1_000;
+    static final long MAX_UNSERVED_MS = 1_000;
 
     private final Term term;
     private final int brokerId;

@@ -199,10 +199,13 @@ class HeartbeatTest {
                     peer("PLAINTEXT"),
                     GivenBrokers.broker(
                             3, 78, new Endpoint("INTERNAL", "SASL_PLAINTEXT", "127.0.0.1", healthy.getLocalPort()))));
-            respond(acceptHeartbeat());
+            Socket watched = acceptHeartbeat();
+            respond(watched);
             assertThat(next()).isEqualTo(new Silence(Set.of(new Silent(2, 77))));
 
-            respond(acceptHeartbeat());
+            // This connection stays open, while the watch replaces its second one again and again.
+            readHeartbeat(watched);
+            respond(watched);
             assertThat(next()).isEqualTo(new Silence(Set.of()));
         }
     }

@@ -2,6 +2,7 @@ package io.regent.controller.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.loop.PeerWatch;
@@ -100,13 +101,16 @@ class SocketPeerWatchTest {
         try (Socket first = server.accept();
                 Socket second = server.accept()) {
             server.close();
-            second.close();
+            second.shutdownOutput();
+            assertThat(second.getInputStream().read())
+                    .as("the watch has closed its end")
+                    .isEqualTo(-1);
             assertThat(reports.poll(SocketEvidence.ONE_MOMENT_MS + 500, TimeUnit.MILLISECONDS))
                     .isNull();
             assertThat(watch.connectionState(2)).isEqualTo(PeerWatch.ConnectionState.CONNECTED);
             first.close();
+            await().until(() -> watch.connectionState(2) == PeerWatch.ConnectionState.FAILED);
             assertThat(reports.poll(500, TimeUnit.MILLISECONDS)).isNull();
-            assertThat(watch.connectionState(2)).isEqualTo(PeerWatch.ConnectionState.FAILED);
         }
     }
 

@@ -82,6 +82,8 @@ class SessionKeeperTest {
 
     private void assertKept() throws Exception {
         assertThat(states).doesNotContain("expired", "began");
+        // The fixture's own client reconnects by itself after an outage.
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> zk.exists(MINE));
         assertThat(zk.stat(MINE).getEphemeralOwner()).isEqualTo(sessionId);
         assertThat(handle.read(MINE).get(10, TimeUnit.SECONDS)).isPresent();
     }
@@ -102,7 +104,7 @@ class SessionKeeperTest {
 
     @Test
     void aSessionThatZooKeeperEndedMeanwhileIsReplaced() throws Exception {
-        open(1_000);
+        open(6_000);
 
         proxy.partition();
         await("the end of the session").atMost(PATIENCE).until(() -> !zk.exists(MINE));

@@ -1,9 +1,12 @@
 package io.regent.controller.zk.client;
 
+import static org.awaitility.Awaitility.await;
+
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,6 +19,7 @@ import org.apache.curator.test.TestingServer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
@@ -200,15 +204,25 @@ public final class ZkFixture implements AutoCloseable {
                 .execute(() ->
                         current.complete(((ZooKeeperHandle) session.handle().orElseThrow()).zooKeeper));
         ZooKeeper expiring = current.get(5, TimeUnit.SECONDS);
-        CountDownLatch connected = new CountDownLatch(1);
-        ZooKeeper second = new ZooKeeper(
+        // The owner may take its session back before the other client has closed it.
+        await("the end of the session")
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> takeOverAndClose(expiring) == KeeperState.Expired);
+    }
+
+    /** Returns the state in which another client has found the session. */
+    private KeeperState takeOverAndClose(ZooKeeper owner) throws Exception {
+        CompletableFuture<KeeperState> state = new CompletableFuture<>();
+        try (ZooKeeper other = new ZooKeeper(
                 connectString(),
                 30_000,
-                event -> connected.countDown(),
-                expiring.getSessionId(),
-                expiring.getSessionPasswd());
-        connected.await(5, TimeUnit.SECONDS);
-        second.close();
+                event -> state.complete(event.getState()),
+                owner.getSessionId(),
+                owner.getSessionPasswd())) {
+            return state.get(30, TimeUnit.SECONDS);
+        }
     }
 
     public static byte[] bytes(String text) {

@@ -43,6 +43,8 @@ class TermTest {
         for (int id = 1; id <= 3; id++) {
             nodes.add(TestNode.start(zk, id));
         }
+        await().atMost(PATIENCE)
+                .until(() -> active().controller().status().image().brokers().size() == 3);
     }
 
     @AfterEach
@@ -97,8 +99,6 @@ class TermTest {
     @Test
     void aTopicWrittenByAToolGetsLeadersAndAnIdAndCanGrow() throws Exception {
         TestNode active = active();
-        await().atMost(PATIENCE)
-                .until(() -> active.controller().status().image().brokers().size() == 3);
         zk.create("/brokers/topics/by-hand", "{\"version\":1,\"partitions\":{\"0\":[1,2]}}");
         await().atMost(PATIENCE).until(() -> zk.exists("/brokers/topics/by-hand/partitions/0/state"));
         assertThat(zk.read("/brokers/topics/by-hand")).contains("\"topic_id\":");
@@ -122,8 +122,6 @@ class TermTest {
     @Test
     void aTopicCreatedByAToolAtTheSameTimeExistsAndTheControllerStaysActive() throws Exception {
         TestNode active = active();
-        await().atMost(PATIENCE)
-                .until(() -> active.controller().status().image().brokers().size() == 3);
         int epoch = active.controller().knownControllerEpoch();
         String collided = null;
         // Repeated until both write at the same time: otherwise the controller sees the tool's znode in time.

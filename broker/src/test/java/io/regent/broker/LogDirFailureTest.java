@@ -60,8 +60,11 @@ class LogDirFailureTest {
                 Map.of("log.dirs", failing + "," + sound, "replica.high.watermark.checkpoint.interval.ms", "200"));
         try (Admin admin = TestCluster.admin(healthy)) {
             create(admin, 4);
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                assertThat(partitionsIn(admin, failing)).hasSize(2);
+                assertThat(partitionsIn(admin, sound)).hasSize(2);
+            });
             Set<Integer> lost = partitionsIn(admin, failing);
-            assertThat(lost).hasSize(2);
 
             breakDown(failing);
 
@@ -104,6 +107,9 @@ class LogDirFailureTest {
         for (int i = 0; i < partitions; i++) {
             replicas.put(i, List.of(BROKEN, HEALTHY));
         }
+        await("both brokers are live")
+                .atMost(PATIENCE)
+                .until(() -> admin.describeCluster().nodes().get().size() == 2);
         admin.createTopics(List.of(new NewTopic("orders", replicas))).all().get(20, TimeUnit.SECONDS);
         await().atMost(PATIENCE)
                 .ignoreExceptions()

@@ -136,13 +136,14 @@ class TransactionsTest {
                 producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
                 producer.commitTransaction();
             }
-            Map<TopicPartition, OffsetAndMetadata> committed = admin.listConsumerGroupOffsets("copier")
-                    .partitionsToOffsetAndMetadata()
-                    .get();
-            assertThat(committed)
-                    .hasSize(PARTITIONS)
-                    .allSatisfy(
-                            (partition, offset) -> assertThat(offset.offset()).isEqualTo(1));
+            // A commit is answered before its markers are written.
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(admin.listConsumerGroupOffsets("copier")
+                                    .partitionsToOffsetAndMetadata()
+                                    .get())
+                            .hasSize(PARTITIONS)
+                            .allSatisfy((partition, offset) ->
+                                    assertThat(offset.offset()).isEqualTo(1)));
         }
         assertThat(committed("output", PARTITIONS)).containsOnly("copy");
     }
@@ -158,11 +159,12 @@ class TransactionsTest {
             awaitNothingOpen("overdue");
             assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);
         }
-        assertThat(admin.describeTransactions(List.of("overdue"))
-                        .description("overdue")
-                        .get()
-                        .state())
-                .isEqualTo(TransactionState.COMPLETE_ABORT);
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(admin.describeTransactions(List.of("overdue"))
+                                .description("overdue")
+                                .get()
+                                .state())
+                        .isEqualTo(TransactionState.COMPLETE_ABORT));
     }
 
     @Test

@@ -2,9 +2,9 @@ package io.regent.compatibility;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
+import io.regent.testing.TestPorts;
 import java.nio.file.Path;
 import java.util.Map;
-import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 
 /** A broker that is the controller of a cluster of its own, as a program of commit 1b3762d would start it. */
@@ -14,7 +14,7 @@ final class EmbeddedBroker implements AutoCloseable {
 
     /** @param logs where it keeps its logs */
     EmbeddedBroker(Path logs) throws Exception {
-        zooKeeper = new TestingServer(InstanceSpec.newInstanceSpec(), true);
+        zooKeeper = new TestingServer(TestPorts.next(), true);
         server = BrokerServer.start(BrokerConfig.fromMap(Map.of(
                 "broker.id", "1",
                 "listeners", "PLAINTEXT://127.0.0.1:0",

@@ -18,23 +18,25 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class UnannouncedTopics {
     /** How long a response is delayed. Later ones on its connection, which are sent in order, are delayed as well. */
-    static final long PATIENCE_MS = 2_000;
+    private static final long PATIENCE_MS = 2_000;
 
     static final long EXPECTED_MS = 30_000;
 
     private final MetadataCache metadata;
     private final LongSupplier nowNanos;
+    private final long patienceMs;
     private final long endNanos;
     private final Set<String> unannounced = ConcurrentHashMap.newKeySet();
 
     /** @param topics the names of all topics at the start */
     public UnannouncedTopics(MetadataCache metadata, Collection<String> topics) {
-        this(metadata, topics, System::nanoTime);
+        this(metadata, topics, System::nanoTime, PATIENCE_MS);
     }
 
-    UnannouncedTopics(MetadataCache metadata, Collection<String> topics, LongSupplier nowNanos) {
+    UnannouncedTopics(MetadataCache metadata, Collection<String> topics, LongSupplier nowNanos, long patienceMs) {
         this.metadata = metadata;
         this.nowNanos = nowNanos;
+        this.patienceMs = patienceMs;
         this.endNanos = nowNanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(EXPECTED_MS);
         unannounced.addAll(topics);
         metadata.addListener(this::onUpdate);
@@ -71,7 +73,7 @@ public final class UnannouncedTopics {
             return CompletableFuture.completedFuture(null);
         }
         // Not on the controller's thread, which must not wait until many clients are answered.
-        return metadata.await(now -> isKnown(topics, now), PATIENCE_MS).thenAcceptAsync(now -> {});
+        return metadata.await(now -> isKnown(topics, now), patienceMs).thenAcceptAsync(now -> {});
     }
 
     /** The same for whatever topics there are. */

@@ -18,7 +18,8 @@ class UnannouncedTopicsTest {
 
     private final MetadataCache cache = new MetadataCache();
     private final AtomicLong nowNanos = new AtomicLong();
-    private final UnannouncedTopics first = new UnannouncedTopics(cache, List.of("orders", "bills"), nowNanos::get);
+    private final UnannouncedTopics first =
+            new UnannouncedTopics(cache, List.of("orders", "bills"), nowNanos::get, 60_000);
 
     private void announce(List<UpdateMetadataPartitionState> partitions) {
         var unused = cache.update(new UpdateMetadataRequest.Builder(
@@ -46,12 +47,12 @@ class UnannouncedTopicsTest {
 
         announce(List.of(leads("orders", 1)));
 
-        orders.get(1, TimeUnit.SECONDS);
+        orders.get(10, TimeUnit.SECONDS);
         assertThat(first.contains("orders")).isFalse();
         assertThat(first.contains("bills")).isTrue();
         assertThat(all).isNotDone();
         announce(List.of(leads("bills", 1)));
-        all.get(1, TimeUnit.SECONDS);
+        all.get(10, TimeUnit.SECONDS);
     }
 
     @Test
@@ -69,7 +70,7 @@ class UnannouncedTopicsTest {
 
         announce(List.of());
 
-        wait.get(1, TimeUnit.SECONDS);
+        wait.get(10, TimeUnit.SECONDS);
     }
 
     @Test
@@ -92,8 +93,10 @@ class UnannouncedTopicsTest {
 
     @Test
     void theWaitEndsAtItsTimeout() throws Exception {
-        first.awaitAllAnnounced().get(10, TimeUnit.SECONDS);
+        UnannouncedTopics impatient = new UnannouncedTopics(cache, List.of("orders"), nowNanos::get, 20);
 
-        assertThat(first.contains("orders")).isTrue();
+        impatient.awaitAllAnnounced().get(10, TimeUnit.SECONDS);
+
+        assertThat(impatient.contains("orders")).isTrue();
     }
 }

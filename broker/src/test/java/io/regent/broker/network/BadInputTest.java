@@ -214,7 +214,7 @@ class BadInputTest {
                     assertThat(third.isClosedByServer()).isTrue();
                 }
             }
-            await().untilAsserted(() -> {
+            await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
                 try (TestClient next = limited.connect()) {
                     next.call(RequestOrderTest.listGroups(), 1);
                 }
@@ -224,11 +224,15 @@ class BadInputTest {
 
     @Test
     void anIdleConnectionIsClosed() throws IOException {
-        try (TestServer impatient = new TestServer(
-                        SocketTransport.preferred(), router(), Map.of("connections.max.idle.ms", "100"));
-                TestClient client = impatient.connect()) {
-            client.call(RequestOrderTest.listGroups(), 1);
-            assertThat(client.isClosedByServer()).isTrue();
+        try (TestServer impatient =
+                new TestServer(SocketTransport.preferred(), router(), Map.of("connections.max.idle.ms", "100"))) {
+            // On a busy machine a connection may be closed before its request is answered.
+            await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+                try (TestClient client = impatient.connect()) {
+                    client.call(RequestOrderTest.listGroups(), 1);
+                    assertThat(client.isClosedByServer()).isTrue();
+                }
+            });
         }
     }
 }

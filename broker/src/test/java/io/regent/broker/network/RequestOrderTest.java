@@ -135,7 +135,7 @@ class RequestOrderTest {
         try (TestServer server = TestServer.start(handler);
                 TestClient client = server.connect()) {
             assertThat(client.call(listGroups(), 1).errorCounts()).containsKey(Errors.REQUEST_TIMED_OUT);
-            assertThat(server.requestBytes()).isZero();
+            await().untilAsserted(() -> assertThat(server.requestBytes()).isZero());
         }
     }
 

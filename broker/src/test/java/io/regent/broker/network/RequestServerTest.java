@@ -189,8 +189,10 @@ class RequestServerTest {
     void theTotalTimeOfARequestIncludesItsWaitForAThread() throws Exception {
         ObjectName queued = new ObjectName("kafka.network:type=RequestChannel,name=RequestQueueSize");
         ObjectName totalTime = new ObjectName("kafka.network:type=RequestMetrics,name=TotalTimeMs,request=ListGroups");
+        CompletableFuture<Void> handling = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
         RequestHandler handler = request -> {
+            handling.complete(null);
             released.join();
             ANSWER.handle(request);
         };
@@ -199,6 +201,7 @@ class RequestServerTest {
                 TestClient first = server.connect();
                 TestClient second = server.connect()) {
             first.send(RequestOrderTest.listGroups(), 1);
+            await().until(handling::isDone);
             second.send(RequestOrderTest.listGroups(), 2);
             await().ignoreExceptions()
                     .untilAsserted(() ->

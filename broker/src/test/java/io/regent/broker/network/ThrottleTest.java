@@ -98,10 +98,11 @@ class ThrottleTest {
     void aConnectionTooManyIsHeldAndThenClosed() throws IOException {
         RequestHandler handler = request -> request.reply(RequestOrderTest.noGroups());
         try (TestServer server =
-                        new TestServer(SocketTransport.preferred(), handler, Map.of(), limits(0, THROTTLE_MS));
-                TestClient client = server.connect()) {
+                new TestServer(SocketTransport.preferred(), handler, Map.of(), limits(0, THROTTLE_MS))) {
             long beganNs = System.nanoTime();
-            assertThat(client.isClosedByServer()).isTrue();
+            try (TestClient client = server.connect()) {
+                assertThat(client.isClosedByServer()).isTrue();
+            }
             assertThat(System.nanoTime() - beganNs).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(THROTTLE_MS / 2));
         }
     }

@@ -131,7 +131,9 @@ class ClientsIT {
     }
 
     private static String kcat(String input, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("kcat", "-b", cluster.bootstrap()));
+        // By default it waits five seconds for metadata, and for the steps of a transaction.
+        List<String> command = new ArrayList<>(
+                List.of("kcat", "-b", cluster.bootstrap(), "-m", Long.toString(ItCluster.TIMEOUT.toSeconds())));
         command.addAll(List.of(arguments));
         return PeerProcess.run(command, input).succeeded();
     }

@@ -109,8 +109,9 @@ class DrillIT {
         }
         // ZooKeeper, the brokers, and the shell that deletes their files.
         assertThat(nodes).hasSize(5);
-        await().until(() ->
-                nodes.stream().noneMatch(node -> ProcessTable.stateOf(node).alive()));
+        await().atMost(ItCluster.TIMEOUT)
+                .until(() -> nodes.stream()
+                        .noneMatch(node -> ProcessTable.stateOf(node).alive()));
         assertThat(directory).isDirectoryNotContaining("glob:**/regent-*");
     }
 
@@ -119,7 +120,7 @@ class DrillIT {
     }
 
     private static void killALeader(Map<String, String> environment, String... options) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of("drill", "--pause=1", "--victim=leader"));
+        List<String> arguments = new ArrayList<>(List.of("drill", "--pause=1", "--victim=leader", "--expect=60000"));
         arguments.addAll(List.of(options));
         String report = PeerProcess.regent(environment, arguments.toArray(String[]::new));
         assertThat(report).contains("Nothing acknowledged was lost.");

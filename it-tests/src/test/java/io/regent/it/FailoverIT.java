@@ -30,7 +30,9 @@ class FailoverIT {
 
     @BeforeAll
     static void startCluster() throws Exception {
-        cluster = ItCluster.start(3, Map.of("zookeeper.session.timeout.ms", "6000"));
+        // A paused broker is to lose its session. HungNodeIT has those that are found silent before.
+        cluster = ItCluster.start(
+                3, Map.of("zookeeper.session.timeout.ms", "6000", "regent.failure.silence.timeout.ms", "0"));
     }
 
     @BeforeEach

@@ -99,12 +99,11 @@ class PackageIT {
                 Awaitility.await("a broker that answers")
                         .atMost(ItCluster.TIMEOUT)
                         .ignoreExceptions()
-                        .until(() -> serves(port));
+                        .until(() -> Files.readString(log).contains("serves on") && serves(port));
                 broker.destroy();
                 assertThat(broker.waitFor(ItCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
                 assertThat(broker.exitValue()).isEqualTo(ENDED_BY_SIGTERM);
-                assertThat(log).content().contains("serves on");
             } finally {
                 broker.destroyForcibly();
                 // Shown if the test has failed.

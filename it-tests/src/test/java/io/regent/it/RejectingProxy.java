@@ -55,13 +55,23 @@ final class RejectingProxy implements AutoCloseable {
         while (!from.isClosed()) {
             try {
                 Socket client = from.accept();
-                Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
+                Socket server = connectFor(client);
                 start(() -> copy(client, server));
                 start(() -> copy(server, client));
                 keep(from, client, server);
             } catch (IOException e) {
                 // The server does not listen, or this proxy rejects connections. Go on with the next one.
             }
+        }
+    }
+
+    /** Closes the client's connection if the server does not listen, or the client would wait for an answer. */
+    private Socket connectFor(Socket client) throws IOException {
+        try {
+            return new Socket(InetAddress.getLoopbackAddress(), target);
+        } catch (IOException e) {
+            client.close();
+            throw e;
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.client.FourLetterWordMain;
@@ -70,11 +71,15 @@ final class ZooKeeperEnsemble implements AutoCloseable {
         return clientPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     }
 
-    /** The server that leads. */
+    /** The server that leads; waits until one says so. */
     int leader() {
-        return IntStream.range(0, SERVERS)
-                .filter(server -> modeOf(server).equals("leader"))
-                .findFirst()
+        return Awaitility.await("a leader of the ensemble")
+                .atMost(ItCluster.TIMEOUT)
+                .until(
+                        () -> IntStream.range(0, SERVERS)
+                                .filter(server -> modeOf(server).equals("leader"))
+                                .findFirst(),
+                        OptionalInt::isPresent)
                 .orElseThrow();
     }
 

@@ -10,6 +10,7 @@ import io.regent.broker.BrokerServer;
 import io.regent.broker.StartupException;
 import io.regent.testing.Browser;
 import io.regent.testing.Programs;
+import io.regent.testing.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,13 +61,14 @@ class WatchedClusterIT {
 
     @BeforeAll
     static void start() throws Exception {
-        zooKeeper = new TestingServer(true);
+        zooKeeper = new TestingServer(TestPorts.next(), true);
         for (int id = 1; id <= BROKERS; id++) {
             BrokerProcess broker = new BrokerProcess(id, directory, zooKeeper.getConnectString());
             BROKER_PROCESSES.add(broker);
             broker.start();
         }
         BROKER_PROCESSES.forEach(BrokerProcess::awaitReady);
+        BROKER_PROCESSES.forEach(WatchedClusterIT::awaitAllLive);
         Map<String, Object> client = Map.of("bootstrap.servers", bootstrap());
         try (Admin admin = Admin.create(client)) {
             admin.createTopics(List.of(new NewTopic("orders", 12, (short) 3)))
@@ -92,6 +94,14 @@ class WatchedClusterIT {
                             .isEmpty());
             consumer.commitSync();
         }
+    }
+
+    /** A broker is ready before the controller has announced it. */
+    private static void awaitAllLive(BrokerProcess broker) {
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertThat(cluster(broker).at("/brokers").findValuesAsText("live"))
+                        .containsExactly("true", "true", "true"));
     }
 
     @AfterAll

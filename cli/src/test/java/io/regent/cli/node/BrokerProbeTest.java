@@ -10,13 +10,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BrokerProbeTest {
-    private static final int TIMEOUT_MS = 500;
+    private static final int SHORT_MS = 500;
+    private static final int LONG_MS = 30_000;
 
     @Test
     void aServerThatSpeaksAnotherProtocolIsRefusedBeforeAnythingIsAllocated() throws IOException {
         try (ServerSocket server = listen()) {
             Thread.ofVirtual().start(() -> answer(server, "HTTP/1.1 400 Bad Request"));
-            try (BrokerProbe probe = BrokerProbe.connect("127.0.0.1", server.getLocalPort(), TIMEOUT_MS)) {
+            try (BrokerProbe probe = BrokerProbe.connect("127.0.0.1", server.getLocalPort(), LONG_MS)) {
                 assertThatThrownBy(() -> probe.metadata(List.of()))
                         .isInstanceOf(IOException.class)
                         .hasMessageContaining("no Kafka listener");
@@ -27,7 +28,7 @@ class BrokerProbeTest {
     @Test
     void aServerThatDoesNotAnswerCausesATimeout() throws IOException {
         try (ServerSocket server = listen();
-                BrokerProbe probe = BrokerProbe.connect("127.0.0.1", server.getLocalPort(), TIMEOUT_MS)) {
+                BrokerProbe probe = BrokerProbe.connect("127.0.0.1", server.getLocalPort(), SHORT_MS)) {
             assertThatThrownBy(() -> probe.metadata(List.of())).isInstanceOf(IOException.class);
         }
     }

@@ -95,8 +95,10 @@ class LinkTest {
     @Test
     void aLinkToAServerThatHasEndedRefusesConnections() throws IOException {
         server.close();
-        Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> !accepts());
-        assertThatThrownBy(() -> connect(LONG_MS)).isInstanceOf(ConnectException.class);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(20))
+                .untilAsserted(
+                        () -> assertThatThrownBy(() -> connect(LONG_MS).close()).isInstanceOf(ConnectException.class));
 
         server = listen();
         Awaitility.await().atMost(Duration.ofSeconds(20)).until(this::accepts);

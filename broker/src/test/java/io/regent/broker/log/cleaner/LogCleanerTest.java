@@ -8,6 +8,7 @@ import static io.regent.broker.log.LogFixture.record;
 import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
@@ -16,9 +17,14 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +33,7 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.apache.kafka.common.TopicPartition;
@@ -44,6 +51,7 @@ import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogCleanerTest {
@@ -382,6 +390,43 @@ class LogCleanerTest {
         manager.deleteAsync(List.of(OFFSETS));
 
         assertThat(temp.resolve("cleaner-offset-checkpoint")).hasContent("0\n0");
+    }
+
+    /** Each write waits for the disk. */
+    @Test
+    void theCheckpointIsWrittenOnceForAllLogsThatAreDeletedTogether() throws Exception {
+        open();
+        List<TopicPartition> partitions = IntStream.range(0, 5)
+                .mapToObj(number -> new TopicPartition("customers", number))
+                .toList();
+        for (TopicPartition partition : partitions) {
+            PartitionLog log = manager.getOrCreate(partition, Optional.empty(), true);
+            append(log, batch(record("a", "1")));
+            clean(log);
+        }
+
+        List<String> written = filesCreatedBy(() -> manager.deleteAsync(partitions));
+
+        assertThat(written).containsOnlyOnce("cleaner-offset-checkpoint");
+    }
+
+    /** The names that appear in the log directory, each as often as a file is created or renamed to it. */
+    private List<String> filesCreatedBy(Runnable action) throws Exception {
+        // Elsewhere the JDK may poll, and then misses a file that replaces another.
+        assumeTrue(OS.LINUX.isCurrentOs());
+        List<String> names = new ArrayList<>();
+        try (WatchService watch = temp.getFileSystem().newWatchService()) {
+            WatchKey key = temp.register(watch, StandardWatchEventKinds.ENTRY_CREATE);
+            action.run();
+            Files.createFile(temp.resolve("last"));
+            await().pollInSameThread().atMost(PATIENCE).until(() -> {
+                key.pollEvents()
+                        .forEach(event -> names.addAll(Collections.nCopies(
+                                event.count(), event.context().toString())));
+                return names.contains("last");
+            });
+        }
+        return names;
     }
 
     @Test

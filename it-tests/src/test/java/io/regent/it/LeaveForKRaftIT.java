@@ -3,6 +3,7 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.ZooKeeperView;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -132,12 +134,23 @@ class LeaveForKRaftIT {
         restart(kafka, migration::leaveKRaftMode);
         migration.giveUp();
         assertThat(cluster.controller().brokerId()).isEqualTo(kafka);
+        awaitNewController(kafka);
         launcher.regent(kafka);
         restart(kafka, migration::leaveMigrationMode);
         cluster.startBroker(forgotten);
         cluster.awaitServing(kafka, forgotten);
         assertThat(ClusterContents.read(cluster.bootstrap(), Set.of(OLD, NEW), GROUP))
                 .isEqualTo(inKRaft);
+    }
+
+    /** A broker that is stopped before it knows of the new controller waits five minutes for the KRaft controller. */
+    private void awaitNewController(int broker) {
+        ActiveController controller = cluster.controller();
+        String line = "UpdateMetadata request sent by controller %d epoch %d "
+                .formatted(controller.brokerId(), controller.epoch());
+        Awaitility.await("broker " + broker + " logs: " + line)
+                .atMost(ItCluster.TIMEOUT)
+                .until(() -> cluster.logOf(broker).contains(line));
     }
 
     private interface Change {

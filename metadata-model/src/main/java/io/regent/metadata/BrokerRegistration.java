@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param features the finalized-feature ranges it supports, by name (KIP-584)
  * @param timestampMs when it registered, by its own clock
  * @param version the version of the registration's format, 1 to 5
+ * @param mark what a Regent broker adds in a znode of its own; empty for Apache Kafka's brokers
  */
 public record BrokerRegistration(
         int id,
@@ -24,7 +25,8 @@ public record BrokerRegistration(
         int jmxPort,
         Map<String, FeatureRange> features,
         long timestampMs,
-        int version) {
+        int version,
+        Optional<RegistrationMark> mark) {
 
     /** The versions of a feature that a broker supports, both ends included. */
     public record FeatureRange(int min, int max) {}
@@ -34,6 +36,30 @@ public record BrokerRegistration(
         features = Map.copyOf(features);
     }
 
+    /** A registration without a mark. */
+    public BrokerRegistration(
+            int id,
+            long epoch,
+            List<Endpoint> endpoints,
+            Optional<String> rack,
+            int jmxPort,
+            Map<String, FeatureRange> features,
+            long timestampMs,
+            int version) {
+        this(id, epoch, endpoints, rack, jmxPort, features, timestampMs, version, Optional.empty());
+    }
+
+    /** Whether the broker stops accepting writes by itself when it is suspected. */
+    public boolean fencesItself() {
+        return mark.isPresent();
+    }
+
+    /** The same registration with this mark. */
+    public BrokerRegistration withMark(RegistrationMark newMark) {
+        return new BrokerRegistration(
+                id, epoch, endpoints, rack, jmxPort, features, timestampMs, version, Optional.of(newMark));
+    }
+
     /** The endpoint of the listener of this name, if the broker has one. */
     public Optional<Endpoint> endpoint(String listener) {
         return endpoints.stream().filter(e -> e.listener().equals(listener)).findFirst();
@@ -41,6 +67,6 @@ public record BrokerRegistration(
 
     /** The same registration with this broker epoch. */
     public BrokerRegistration withEpoch(long newEpoch) {
-        return new BrokerRegistration(id, newEpoch, endpoints, rack, jmxPort, features, timestampMs, version);
+        return new BrokerRegistration(id, newEpoch, endpoints, rack, jmxPort, features, timestampMs, version, mark);
     }
 }

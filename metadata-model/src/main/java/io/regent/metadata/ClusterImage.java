@@ -18,7 +18,7 @@ import org.pcollections.PSet;
 /**
  * The whole cluster at one moment, as its controller knows it. Immutable; successive images share unchanged parts.
  *
- * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #presumedDead}, {@link
+ * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #suspected}, {@link
  * #shuttingDown}, {@link #offlineReplicas} and the progress of {@link #deletions}.
  */
 public final class ClusterImage {
@@ -39,7 +39,7 @@ public final class ClusterImage {
     final PMap<TopicId, String> topicNames;
     final PMap<Integer, PSet<String>> topicsByBroker;
     final ClusterWideState ledger;
-    final PSet<Integer> presumedDead;
+    final PSet<Integer> suspected;
     final PSet<Integer> shuttingDown;
     final PMap<Integer, PSet<PartitionId>> offlineReplicas;
 
@@ -60,7 +60,7 @@ public final class ClusterImage {
         this.topicNames = topicNames;
         this.topicsByBroker = topicsByBroker;
         this.ledger = ledger;
-        this.presumedDead = silent;
+        this.suspected = silent;
         this.shuttingDown = shuttingDown;
         this.offlineReplicas = offlineReplicas;
     }
@@ -102,12 +102,12 @@ public final class ClusterImage {
 
     /** Whether this broker is registered, even if it is presumed dead: that may be a mistake as long as it is registered. */
     public boolean isRegistered(int brokerId) {
-        return isLive(brokerId) || presumedDead.contains(brokerId);
+        return isLive(brokerId) || suspected.contains(brokerId);
     }
 
     /** The brokers that are registered but presumed dead, by a failure detector. */
-    public Set<Integer> presumedDead() {
-        return new TreeSet<>(presumedDead);
+    public Set<Integer> suspected() {
+        return new TreeSet<>(suspected);
     }
 
     /** Whether this broker is live and not shutting down, so that it may become a leader or enter an ISR. */
@@ -257,7 +257,7 @@ public final class ClusterImage {
                         && brokers.equals(that.brokers)
                         && topics.equals(that.topics)
                         && ledger.equals(that.ledger)
-                        && presumedDead.equals(that.presumedDead)
+                        && suspected.equals(that.suspected)
                         && shuttingDown.equals(that.shuttingDown)
                         && offlineReplicas.equals(that.offlineReplicas));
     }

@@ -45,7 +45,7 @@ public final class ImageEditor {
     private PMap<TopicId, String> topicNames;
     private PMap<Integer, PSet<String>> topicsByBroker;
     private ClusterWideState ledger;
-    private PSet<Integer> presumedDead;
+    private PSet<Integer> suspected;
     private PSet<Integer> shuttingDown;
     private PMap<Integer, PSet<PartitionId>> offlineReplicas;
 
@@ -83,7 +83,7 @@ public final class ImageEditor {
         this.topicNames = base.topicNames;
         this.topicsByBroker = base.topicsByBroker;
         this.ledger = base.ledger;
-        this.presumedDead = base.presumedDead;
+        this.suspected = base.suspected;
         this.shuttingDown = base.shuttingDown;
         this.offlineReplicas = base.offlineReplicas;
     }
@@ -113,8 +113,8 @@ public final class ImageEditor {
     }
 
     /** Replaces the set of brokers that are registered but presumed dead. They are not among the live brokers. */
-    public ImageEditor setPresumedDead(Set<Integer> brokerIds) {
-        presumedDead = HashTreePSet.from(brokerIds);
+    public ImageEditor setSuspected(Set<Integer> brokerIds) {
+        suspected = HashTreePSet.from(brokerIds);
         return this;
     }
 
@@ -333,7 +333,7 @@ public final class ImageEditor {
 
     /** Whether this broker is registered, even if it is presumed dead; edits included. */
     public boolean isRegistered(int brokerId) {
-        return brokers.containsKey(brokerId) || presumedDead.contains(brokerId);
+        return brokers.containsKey(brokerId) || suspected.contains(brokerId);
     }
 
     /** The live broker of this id, edits included. */
@@ -350,7 +350,7 @@ public final class ImageEditor {
         open.clear();
         lastEdited = null;
         return new ClusterImage(
-                brokers, topics, topicNames, topicsByBroker, ledger, presumedDead, shuttingDown, offlineReplicas);
+                brokers, topics, topicNames, topicsByBroker, ledger, suspected, shuttingDown, offlineReplicas);
     }
 
     /** The difference between {@link #base} and {@link #image}. */

@@ -46,10 +46,8 @@ final class BrokerChanges {
                 changedBrokers.add(seen.id());
             }
         }
-        builder.edit().setPresumedDead(event.presumedDead());
-        now.presumedDead().stream()
-                .filter(id -> !builder.edit().isRegistered(id))
-                .forEach(changedBrokers::add);
+        builder.edit().setSuspected(event.suspected());
+        now.suspected().stream().filter(id -> !builder.edit().isRegistered(id)).forEach(changedBrokers::add);
         new PartitionStateDecider(builder, settings, bounced).decideAllOf(changedBrokers);
         TopicDeletions.brokersGone(builder, now);
         return builder.build();

@@ -75,6 +75,8 @@ public final class Controller {
             case Event.BrokerConfigObserved config -> configUpdates.brokerObserved(now, config);
             case Event.ProducerIdsObserved ids -> producerIds.observed(now, ids);
             case Event.FeaturesObserved observed -> features.observed(now, observed);
+            case Event.LogEndsAnswered answered -> new DecisionBuilder(now, term).build();
+            case Event.SettingsAnswered answered -> new DecisionBuilder(now, term).build();
             case Event.RebalanceDue due -> elections.rebalance(now);
             case ControllerRequests.CreateTopics request -> topicCreation.requested(now, request);
             case ControllerRequests.CreatePartitions request -> partitionCreation.requested(now, request);

@@ -3,6 +3,7 @@ package io.regent.controller;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
@@ -45,12 +46,13 @@ public sealed interface Event {
      * that still wait.
      *
      * @param brokers those that live
-     * @param presumedDead the ids of those that are registered, but were found dead; that may turn out to be wrong
+     * @param suspected the ids of those that a failure detector holds dead while their ZooKeeper session lasts; that may
+     *     turn out to be wrong. All other brokers are gone
      */
-    record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> presumedDead) implements Event {
+    record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> suspected) implements Event {
         public BrokersObserved {
             brokers = List.copyOf(brokers);
-            presumedDead = Set.copyOf(presumedDead);
+            suspected = Set.copyOf(suspected);
         }
 
         /** All that are registered live. */
@@ -149,6 +151,31 @@ public sealed interface Event {
      * @param deleted the partitions whose log is gone; those that failed are left out, and stopped again when it restarts
      */
     record StopReplicaAnswered(int brokerId, long brokerEpoch, PartitionSet deleted) implements Event {
+        @Override
+        public boolean replacesOlder() {
+            return false;
+        }
+    }
+
+    /**
+     * A broker answered a {@link BrokerQuery.LogEnds}, for all of its partitions or for some.
+     *
+     * @param number that of the query
+     */
+    record LogEndsAnswered(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, LogEnd> ends)
+            implements Event {
+        @Override
+        public boolean replacesOlder() {
+            return false;
+        }
+    }
+
+    /**
+     * A broker answered a {@link BrokerQuery.Settings}.
+     *
+     * @param minIsr its {@code min.insync.replicas} without dynamic overrides; 1 if it does not tell
+     */
+    record SettingsAnswered(int brokerId, long brokerEpoch, int minIsr) implements Event {
         @Override
         public boolean replacesOlder() {
             return false;

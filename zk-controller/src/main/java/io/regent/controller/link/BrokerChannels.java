@@ -1,6 +1,7 @@
 package io.regent.controller.link;
 
 import io.regent.controller.Announcements;
+import io.regent.controller.BrokerQuery;
 import io.regent.controller.Term;
 import io.regent.controller.loop.BrokerLink;
 import io.regent.controller.loop.LinkEvent;
@@ -278,4 +279,10 @@ public final class BrokerChannels implements BrokerLink {
         metrics.removeMetric(TOTAL_QUEUE_SIZE);
         transport.close();
     }
+
+    @Override
+    public void setSuspectedBrokers(Term term, Collection<BrokerRegistration> suspected) {}
+
+    @Override
+    public void query(Term term, BrokerQuery query) {}
 }

@@ -1,6 +1,7 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.Announcements;
+import io.regent.controller.BrokerQuery;
 import io.regent.controller.Term;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;
@@ -20,6 +21,17 @@ public interface BrokerLink extends AutoCloseable {
      * empty queue.
      */
     void setLiveBrokers(Term term, Collection<BrokerRegistration> live);
+
+    /**
+     * Sets the suspected brokers, before they leave the live ones. Their channels stay, with everything that is unsent, and get
+     * further announcements; nobody waits for their responses.
+     *
+     * @param suspected the last known registration of each
+     */
+    void setSuspectedBrokers(Term term, Collection<BrokerRegistration> suspected);
+
+    /** Queries a live broker, and again until it answers or its registration is gone. The answer is a {@link LinkEvent.Answered}. */
+    void query(Term term, BrokerQuery query);
 
     /** Whether the broker has a listener to which the controller can connect. */
     default boolean hasUsableListener(BrokerRegistration broker) {

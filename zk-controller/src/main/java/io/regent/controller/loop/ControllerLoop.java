@@ -406,7 +406,7 @@ public final class ControllerLoop {
         }
         ClusterImage live = peers.withoutDead(loaded.image());
         ClusterImage image = live.edit()
-                .setPresumedDead(deadIds(
+                .setSuspected(deadIds(
                         loaded.image().brokers().values(), live.brokers().values()))
                 .image();
         clock.loaded(image);

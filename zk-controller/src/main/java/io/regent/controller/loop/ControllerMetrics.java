@@ -171,6 +171,8 @@ public final class ControllerMetrics implements AutoCloseable {
             case Event.FeaturesObserved observed -> 17;
             // Kafka has no state for these.
             case Event.ProducerIdsObserved ids -> 0;
+            case Event.LogEndsAnswered answered -> 0;
+            case Event.SettingsAnswered answered -> 0;
             case ControllerRequests.AllocateProducerIds request -> 0;
             case ControllerRequests.ElectLeaders request -> 7;
             case ControllerRequests.Shutdown request -> 8;

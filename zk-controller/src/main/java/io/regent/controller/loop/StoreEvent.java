@@ -52,8 +52,17 @@ public sealed interface StoreEvent {
     /** The content of {@code /controller_epoch}, after each change. */
     record EpochObserved(int epoch) implements StoreEvent {}
 
-    /** All registrations under {@code /brokers/ids} that can be parsed. */
-    record BrokersObserved(List<BrokerRegistration> brokers) implements StoreEvent {}
+    /**
+     * All registrations under {@code /brokers/ids} that can be parsed, with their marks.
+     *
+     * @param deregistered the Regent brokers whose registration was removed while their ZooKeeper session lasts
+     */
+    record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> deregistered) implements StoreEvent {
+
+        public BrokersObserved(List<BrokerRegistration> brokers) {
+            this(brokers, Set.of());
+        }
+    }
 
     /** All nodes that have only the controller role, and so no registration under {@code /brokers/ids}. */
     record ControllerOnlyNodesObserved(List<BrokerRegistration> controllers) implements StoreEvent {}

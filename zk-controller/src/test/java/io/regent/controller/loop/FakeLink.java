@@ -1,6 +1,7 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.Announcements;
+import io.regent.controller.BrokerQuery;
 import io.regent.controller.Term;
 import io.regent.metadata.BrokerRegistration;
 import java.util.ArrayList;
@@ -59,4 +60,10 @@ final class FakeLink implements BrokerLink {
 
     @Override
     public void close() {}
+
+    @Override
+    public void setSuspectedBrokers(Term term, Collection<BrokerRegistration> suspected) {}
+
+    @Override
+    public void query(Term term, BrokerQuery query) {}
 }

@@ -93,7 +93,8 @@ public final class WatchedZnode<T> {
         }
     }
 
-    private void readAgain() {
+    /** Reads again, as after a change of the znode. */
+    public void readAgain() {
         stale = true;
         if (!reading) {
             session.handle().ifPresent(this::read);

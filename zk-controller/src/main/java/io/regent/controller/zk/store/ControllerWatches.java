@@ -7,7 +7,6 @@ import io.regent.controller.zk.client.WatchedZnode;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
-import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.ImageEditor;
@@ -28,6 +27,7 @@ import io.regent.metadata.znode.PreferredElectionZnode;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.metadata.znode.RegistrationMarkZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ final class ControllerWatches {
 
     private final WatchedZnode<Optional<Znode>> controller;
     private final WatchedZnode<Optional<Znode>> epoch;
-    private final WatchedZnode<List<BrokerRegistration>> brokers;
+    private final WatchedZnode<StoreEvent.BrokersObserved> brokers;
     private final WatchedZnode<List<String>> deletions;
     private final WatchedZnode<ReassignmentOrders> reassignments;
     private final WatchedZnode<Map<String, String>> brokerConfig;
@@ -103,9 +103,16 @@ final class ControllerWatches {
         brokers = addImagePart(
                 BrokerZnode.PARENT,
                 AddWatchMode.PERSISTENT_RECURSIVE,
+                new StoreEvent.BrokersObserved(List.of()),
+                new RegisteredBrokersReader(reader, adminReaders)::read,
+                observed -> observed);
+        added(new WatchedZnode<>(
+                RegistrationMarkZnode.PARENT,
+                AddWatchMode.PERSISTENT,
+                session,
                 List.of(),
-                handle -> adminReaders.registrations(handle, BrokerZnode.PARENT),
-                StoreEvent.BrokersObserved::new);
+                handle -> handle.children(RegistrationMarkZnode.PARENT),
+                this::marksRead));
         added(new WatchedZnode<>(
                 RegentNodeZnodes.CONTROLLERS,
                 AddWatchMode.PERSISTENT_RECURSIVE,
@@ -223,7 +230,7 @@ final class ControllerWatches {
     /** Adds what was last read to an image of the topics. No older event is reported afterwards. */
     ClusterImage addTo(ClusterImage topics) {
         ImageEditor editor = topics.edit();
-        brokers.last().forEach(editor::putBroker);
+        brokers.last().brokers().forEach(editor::putBroker);
         deletions.last().forEach(name -> editor.putDeletion(name, TopicDeletion.REQUESTED));
         return editor.setReassignmentOrders(reassignments.last())
                 .setBrokerConfig(brokerConfig.last())
@@ -247,6 +254,13 @@ final class ControllerWatches {
                                 .filter(content -> !content.isKRaft() && content.brokerId() == controllerId)
                                 .isPresent())
                 .map(znode -> new TermZnodes(znode, epoch.last().orElseThrow()));
+    }
+
+    /** The end of a deregistered broker's session changes nothing under {@code /brokers/ids}. */
+    private void marksRead(List<String> names) {
+        if (!brokers.isCurrent() || !brokers.last().deregistered().isEmpty()) {
+            brokers.readAgain();
+        }
     }
 
     private void controllerRead(Optional<Znode> znode) {

@@ -1,0 +1,13 @@
+package io.regent.metadata;
+
+/**
+ * What a Regent broker says about itself when it registers. A broker that says this also refuses writes while it is suspected.
+ *
+ * @param previousEpoch its last broker epoch, if it has lost no records since: the process kept running, or stopped cleanly.
+ *     Otherwise {@link #UNCLEAN}
+ */
+public record RegistrationMark(long previousEpoch) {
+
+    /** Stands for a start after which the logs may lack records. */
+    public static final long UNCLEAN = -1;
+}

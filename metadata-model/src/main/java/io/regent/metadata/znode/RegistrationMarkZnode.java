@@ -1,0 +1,60 @@
+package io.regent.metadata.znode;
+
+import io.regent.metadata.RegistrationMark;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * {@code /regent/registrations/ID-NUMBER}: the mark of a Regent broker's registration. It is ephemeral and created in the same
+ * transaction as the registration, so both have the same czxid.
+ */
+public final class RegistrationMarkZnode {
+
+    public static final String PARENT = "/regent/registrations";
+
+    private static final int FORMAT_VERSION = 2;
+
+    private static final Pattern NAME = Pattern.compile("(\\d{1,9})-.*");
+
+    private RegistrationMarkZnode() {}
+
+    /** The path of a broker's mark, without the sequence number that ZooKeeper appends. */
+    public static String sequencePath(int brokerId) {
+        return PARENT + "/" + brokerId + "-";
+    }
+
+    /** The broker id in the name of a mark; empty for any other name. */
+    public static OptionalInt brokerId(String name) {
+        Matcher matcher = NAME.matcher(name);
+        return matcher.matches() ? OptionalInt.of(Integer.parseInt(matcher.group(1))) : OptionalInt.empty();
+    }
+
+    public static byte[] encode(RegistrationMark mark) {
+        return Json.object(json -> {
+            json.writeNumberField("version", FORMAT_VERSION);
+            json.writeNumberField("previous_epoch", mark.previousEpoch());
+        });
+    }
+
+    /** Reads a mark. Empty for format 1, which has no data. */
+    public static Optional<RegistrationMark> decode(String path, byte[] data) throws BadZnodeException {
+        return data == null || data.length == 0
+                ? Optional.empty()
+                : Optional.of(Json.read(path, data, json -> mark(new Fields(path, json))));
+    }
+
+    private static RegistrationMark mark(Fields fields) throws IOException, BadZnodeException {
+        long previousEpoch = RegistrationMark.UNCLEAN;
+        while (fields.next()) {
+            if (fields.name().equals("previous_epoch")) {
+                previousEpoch = fields.number(RegistrationMark.UNCLEAN, Long.MAX_VALUE);
+            } else {
+                fields.skip();
+            }
+        }
+        return new RegistrationMark(previousEpoch);
+    }
+}

@@ -161,6 +161,11 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
                 : Optional.empty();
     }
 
+    /** As {@link ControllerNode#onSuspected}. Called before {@link #start}. */
+    void onSuspected(Consumer<Boolean> listener) {
+        node.onSuspected(listener);
+    }
+
     /** Starts running for controller. */
     void start() {
         node.start();

@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,6 +100,14 @@ public final class ControllerLoop {
         this.reachability = new BrokerReachability(settings.nodeId(), ports, peers);
         this.candidate = new Candidate(settings, ports, phase, peers, timeline, clock, reachability);
         metrics.observe(this::status, inbox::size);
+    }
+
+    /**
+     * Sets the listener that gets true when the witnesses' reports against this node reach a verdict, and false when that ends. It
+     * runs on the loop's thread and must not block. Called before {@link #start}.
+     */
+    public void onSuspected(Consumer<Boolean> listener) {
+        silentNodes.onSuspected(listener);
     }
 
     /** Starts receiving events from the ports. Called once. */

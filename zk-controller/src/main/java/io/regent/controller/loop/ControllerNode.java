@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,11 @@ public final class ControllerNode implements AutoCloseable {
                 var unused = clock.schedule(task, delayMs, TimeUnit.MILLISECONDS);
             }
         }
+    }
+
+    /** As {@link ControllerLoop#onSuspected}. */
+    public void onSuspected(Consumer<Boolean> listener) {
+        loop.onSuspected(listener);
     }
 
     /** Starts the loop, which runs for controller as soon as there is a ZooKeeper session. */

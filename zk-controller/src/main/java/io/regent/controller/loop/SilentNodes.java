@@ -4,6 +4,7 @@ import io.regent.metadata.BrokerRegistration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -22,11 +23,18 @@ final class SilentNodes {
     private Set<PeerWatch.Silent> reported = Set.of();
     private List<PeerWatch.Silent> dead = List.of();
 
+    private boolean suspected;
+    private Consumer<Boolean> onSuspected = now -> {};
+
     SilentNodes(int nodeId, LoopPorts ports, Peers peers, DeathReports deaths) {
         this.nodeId = nodeId;
         this.ports = ports;
         this.peers = peers;
         this.deaths = deaths;
+    }
+
+    void onSuspected(Consumer<Boolean> listener) {
+        onSuspected = listener;
     }
 
     /** Makes this node a witness, if it can be one. */
@@ -67,6 +75,12 @@ final class SilentNodes {
 
     /** What all nodes report. */
     void observed(SilenceReports reports) {
+        boolean suspectedNow = reports.reporters().keySet().stream()
+                .anyMatch(node -> node.brokerId() == nodeId && reports.isSilentToMost(node));
+        if (suspectedNow != suspected) {
+            suspected = suspectedNow;
+            onSuspected.accept(suspectedNow);
+        }
         Set<PeerWatch.Silent> registered = registered();
         List<PeerWatch.Silent> before = dead;
         dead = reports.reporters().keySet().stream()

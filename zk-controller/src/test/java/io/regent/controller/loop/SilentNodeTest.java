@@ -2,7 +2,9 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -94,6 +96,18 @@ class SilentNodeTest extends PeerFixture {
         reported(3, 2, 4, 5);
         pass(2 * FakeStore.SESSION_EXPIRY_MS);
         assertThat(live()).containsExactly(1, 2, 4, 5);
+    }
+
+    @Test
+    void aNodeLearnsWhenTheVerdictAgainstItBeginsAndEnds() {
+        List<Boolean> verdicts = new ArrayList<>();
+        loop.onSuspected(verdicts::add);
+        reported(1, 2, 3);
+        assertThat(verdicts).isEmpty();
+        reported(1, 2, 3, 4);
+        reported(1, 2, 3, 4, 5);
+        reported(1, 2);
+        assertThat(verdicts).containsExactly(true, false);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
@@ -43,9 +44,24 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /** The delay before another attempt after a failure. */
     private static final long RETRY_MS = 1_000;
 
+    /** How often in a row an attempt that lost a race with another client is repeated without that delay. */
+    private static final int MAX_IMMEDIATE_RETRIES = 3;
+
+    /** Is notified of changes of the registration, on the session's thread. */
+    public interface Listener {
+        /** This node holds a registration with a new epoch. Not called for one that {@link #registerAgain} is about to replace. */
+        void registered(long epoch);
+
+        /**
+         * The registration that this node held is gone, or is being replaced; {@link #registered} follows when there is a new one. May
+         * be repeated. Not called while ZooKeeper cannot be reached, nor after {@link #unregister}.
+         */
+        default void lost() {}
+    }
+
     private final ZkSession session;
     private final String parent;
-    private final LongConsumer onEpoch;
+    private final Listener listener;
     private final long patienceMs;
     private final CompletableFuture<Long> firstEpoch = new CompletableFuture<>();
 
@@ -64,26 +80,32 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private ZkHandle heldBy;
     /** When the wait for another broker's registration to expire ends; 0 while there is no wait. */
     private long patienceEndsMs;
+    /** Whether {@link #registerAgain} was called since the registration was last read. */
+    private boolean renewalRequested;
+    /** The epoch of a registration that has to be replaced, even if this session holds it. */
+    private long obsoleteEpoch = -1;
+
+    private int immediateRetries;
 
     /**
      * @param parent {@link BrokerZnode#PARENT}, or one of {@link io.regent.metadata.znode.RegentNodeZnodes}
-     * @param onEpoch gets each new broker epoch, including the first, on the session's thread
      */
-    public BrokerRegistrar(ZkSession session, String parent, LongConsumer onEpoch) {
-        this(session, parent, onEpoch, session.settings().sessionExpiryMs());
+    public BrokerRegistrar(ZkSession session, String parent, Listener listener) {
+        this(session, parent, listener, session.settings().sessionExpiryMs());
     }
 
-    BrokerRegistrar(ZkSession session, String parent, LongConsumer onEpoch, long patienceMs) {
+    BrokerRegistrar(ZkSession session, String parent, Listener listener, long patienceMs) {
         this.session = session;
         this.parent = parent;
         this.marks = parent.equals(BrokerZnode.PARENT);
         this.patienceMs = patienceMs;
-        this.onEpoch = onEpoch;
+        this.listener = listener;
     }
 
     /**
      * Registers the broker, and keeps it registered. The ports of its endpoints must be bound already.
      *
+     * @param broker its mark is that of the first registration, and unclean if absent. Later marks name the epoch before them
      * @return the first broker epoch; fails with {@link IllegalStateException} if another live broker has the id
      */
     public CompletableFuture<Long> register(BrokerRegistration broker) {
@@ -93,6 +115,19 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             session.handle().ifPresent(this::began);
         });
         return firstEpoch;
+    }
+
+    /**
+     * Replaces the registration in one transaction, so that the broker gets a new epoch without ever being absent. Does nothing before
+     * {@link #register} and after {@link #unregister}. Any thread.
+     */
+    public void registerAgain() {
+        session.thread().execute(() -> {
+            if (wanted != null) {
+                renewalRequested = true;
+                check();
+            }
+        });
     }
 
     /** The latest broker epoch; -1 before the first registration. Any thread. */
@@ -113,22 +148,24 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             heldBy = null;
             session.handle()
                     .filter(handle -> wanted != null)
-                    .ifPresentOrElse(handle -> remove(handle, done), () -> done.complete(null));
+                    .ifPresentOrElse(handle -> remove(handle, done, MAX_IMMEDIATE_RETRIES), () -> done.complete(null));
         });
         return done;
     }
 
-    /** ZooKeeper serves this after a registration still in flight. Removes only a registration of this session. */
-    private void remove(ZkHandle handle, CompletableFuture<Void> done) {
+    /** ZooKeeper serves this after a registration still in flight. Removes only the registration and the mark of this session. */
+    private void remove(ZkHandle handle, CompletableFuture<Void> done, int retries) {
         Calls.then(
-                handle.read(path())
-                        .thenCombine(readMarks(handle), Found::new)
-                        .thenCompose(found -> found.registration()
-                                .filter(znode -> znode.owner() == handle.sessionId())
-                                .map(znode -> handle.multi(found.removal()))
-                                .orElseGet(() -> CompletableFuture.completedFuture(List.of()))),
+                read(handle)
+                        .thenApply(found -> found.ownedBy(handle).removal())
+                        .thenCompose(ops ->
+                                ops.isEmpty() ? CompletableFuture.completedFuture(List.of()) : handle.multi(ops)),
                 gone -> done.complete(null),
                 failure -> {
+                    if (isRace(failure) && retries > 0) {
+                        remove(handle, done, retries - 1);
+                        return;
+                    }
                     LOG.info("The registration was not removed and goes with the session: {}", failure.getMessage());
                     done.complete(null);
                 });
@@ -185,10 +222,13 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         ZkHandle handle = session.handle().get();
         // After a reconnect, this server may not have applied yet what the previous one did.
         Calls.then(
-                handle.sync(path())
-                        .thenCompose(synced -> handle.read(path()).thenCombine(readMarks(handle), Found::new)),
+                handle.sync(path()).thenCompose(synced -> read(handle)),
                 found -> settle(handle, found),
                 failure -> failed(handle, failure));
+    }
+
+    private CompletableFuture<Found> read(ZkHandle handle) {
+        return handle.read(path()).thenCombine(readMarks(handle), Found::new);
     }
 
     private CompletableFuture<List<Znode>> readMarks(ZkHandle handle) {
@@ -197,6 +237,12 @@ public final class BrokerRegistrar implements ZkSession.Listener {
 
     /** The registration under the id, and the marks of this and earlier ones. */
     private record Found(Optional<Znode> registration, List<Znode> marks) {
+
+        Found ownedBy(ZkHandle handle) {
+            Predicate<Znode> owned = znode -> znode.owner() == handle.sessionId();
+            return new Found(
+                    registration.filter(owned), marks.stream().filter(owned).toList());
+        }
 
         /** Operations that remove the registration and the marks. */
         List<Op> removal() {
@@ -207,16 +253,28 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     }
 
     private void settle(ZkHandle handle, Found found) {
-        Optional<Znode> registration = found.registration();
         if (stopped) {
             working = false;
-        } else if (registration.isEmpty()) {
-            create(handle, found.removal());
-        } else if (registration.get().owner() == handle.sessionId()) {
-            held(handle, registration.get().czxid());
+            return;
+        }
+        Optional<Znode> registration = found.registration();
+        Optional<Long> ownEpoch = found.ownedBy(handle).registration().map(Znode::czxid);
+        if (renewalRequested) {
+            renewalRequested = false;
+            obsoleteEpoch = ownEpoch.orElse(-1L);
+        }
+        if (ownEpoch.isPresent() && ownEpoch.get() != obsoleteEpoch) {
+            held(handle, ownEpoch.get());
+            return;
+        }
+        if (epoch >= 0) {
+            listener.lost();
+        }
+        if (registration.isEmpty() || ownEpoch.isPresent()) {
+            create(handle, found.removal(), ownEpoch.orElse(epoch));
         } else if (isFromEarlierProcess(registration.get())) {
             LOG.info("Replacing the registration that an earlier process of this node left in {}", path());
-            create(handle, found.removal());
+            create(handle, found.removal(), epoch);
         } else {
             waitForOther(handle, registration.get());
         }
@@ -236,13 +294,18 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
     }
 
-    /** Creates and sets the znode in one multi, as Kafka does: only the reply to the set contains the czxid. */
-    private void create(ZkHandle handle, List<Op> before) {
+    /**
+     * Creates and sets the znode in one multi, as Kafka does: only the reply to the set contains the czxid.
+     *
+     * @param previousEpoch the last epoch that this process is known to have held, or -1. If it held a later one unknowingly, the
+     *     controller takes the broker for restarted, which is safe
+     */
+    private void create(ZkHandle handle, List<Op> before, long previousEpoch) {
         byte[] data = BrokerZnode.encode(wanted);
         List<Op> ops = new ArrayList<>(before);
         ops.add(Op.create(path(), data, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL));
         if (marks) {
-            ops.add(RegistrationMarks.mark(wanted.id()));
+            ops.add(RegistrationMarks.mark(wanted.id(), mark(previousEpoch)));
         }
         ops.add(Op.setData(path(), data, -1));
         Calls.then(
@@ -258,6 +321,12 @@ public final class BrokerRegistrar implements ZkSession.Listener {
                         failed(handle, failure);
                     }
                 });
+    }
+
+    private RegistrationMark mark(long previousEpoch) {
+        return previousEpoch >= 0
+                ? new RegistrationMark(previousEpoch)
+                : wanted.mark().orElse(new RegistrationMark(RegistrationMark.UNCLEAN));
     }
 
     /** Without a mark the registration works too, but if this broker dies, it is removed only when its session expires. */
@@ -279,10 +348,13 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         working = false;
         heldBy = handle;
         patienceEndsMs = 0;
+        immediateRetries = 0;
         if (czxid != epoch) {
             epoch = czxid;
             LOG.info("Registered in {} with epoch {}", path(), czxid);
-            onEpoch.accept(czxid);
+            if (!renewalRequested) {
+                listener.registered(czxid);
+            }
             firstEpoch.complete(czxid);
         }
         if (checkAgain) {
@@ -321,12 +393,23 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             // The reconnect causes another check.
             return;
         }
-        if (failure.is(Code.NODEEXISTS) || failure.is(Code.NONODE) || failure.is(Code.BADVERSION)) {
-            LOG.debug("{} has changed meanwhile: {}", path(), failure.getMessage());
-        } else {
+        if (!isRace(failure)) {
             LOG.warn("Registering in {} failed and is tried again: {}", path(), failure.getMessage());
+            retry(handle);
+            return;
         }
-        retry(handle);
+        LOG.debug("{} has changed meanwhile: {}", path(), failure.getMessage());
+        if (immediateRetries < MAX_IMMEDIATE_RETRIES) {
+            immediateRetries++;
+            check();
+        } else {
+            retry(handle);
+        }
+    }
+
+    /** Whether the registration or a mark has changed since it was read. */
+    private static boolean isRace(ZkFailure failure) {
+        return failure.is(Code.NODEEXISTS) || failure.is(Code.NONODE) || failure.is(Code.BADVERSION);
     }
 
     private void retry(ZkHandle handle) {

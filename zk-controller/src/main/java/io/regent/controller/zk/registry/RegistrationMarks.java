@@ -3,9 +3,12 @@ package io.regent.controller.zk.registry;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.Znode;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.RegistrationMarkZnode;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
@@ -16,33 +19,37 @@ import org.apache.zookeeper.ZooDefs.Ids;
  * Marks the registrations under {@code /brokers/ids} that the active controller may remove when it believes that a broker is dead.
  *
  * <p>A Regent broker that is still alive registers again; an Apache Kafka broker does not, and so has no mark. A mark is an
- * ephemeral znode under {@link #MARKS}, created in the same transaction as the registration. So both have the same czxid, and a
- * transaction that deletes the mark can only remove this registration. The registration's own version cannot ensure that,
- * since it is the same for each new registration.
+ * ephemeral {@link RegistrationMarkZnode} with the czxid of its registration. The controller removes a registration in a
+ * transaction that raises the version of its mark from 0, so it can only remove this registration, and only once. The
+ * registration's own version cannot ensure that, since it is the same for each new registration. The mark stays, and shows that the
+ * broker's session has not ended.
  */
 public final class RegistrationMarks {
 
     private static final String PARENT_OF_MARKS = "/regent";
-    static final String MARKS = PARENT_OF_MARKS + "/registrations";
+    private static final String MARKS = RegistrationMarkZnode.PARENT;
+
+    /** The version of a mark whose registration no controller has removed. */
+    private static final int UNUSED = 0;
 
     private static final byte[] NO_DATA = new byte[0];
 
     private RegistrationMarks() {}
 
     /** The operation that creates a mark, for the transaction that registers the broker. */
-    static Op mark(int brokerId) {
-        return Op.create(MARKS + "/" + prefix(brokerId), NO_DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
+    static Op mark(int brokerId, RegistrationMark mark) {
+        return Op.create(
+                RegistrationMarkZnode.sequencePath(brokerId),
+                RegistrationMarkZnode.encode(mark),
+                Ids.OPEN_ACL_UNSAFE,
+                CreateMode.EPHEMERAL_SEQUENTIAL);
     }
 
-    private static String prefix(int brokerId) {
-        return brokerId + "-";
-    }
-
-    /** The marks of this broker id. There is more than one only if a registration was removed by hand. */
+    /** The marks of this broker id, with or without a registration. */
     static CompletableFuture<List<Znode>> marksOf(ZkHandle handle, int brokerId) {
         return handle.children(MARKS)
                 .thenCompose(names -> handle.readAll(names.stream()
-                        .filter(name -> name.startsWith(prefix(brokerId)))
+                        .filter(name -> RegistrationMarkZnode.brokerId(name).equals(OptionalInt.of(brokerId)))
                         .map(name -> MARKS + "/" + name)
                         .toList()))
                 .thenApply(read -> read.stream().flatMap(Optional::stream).toList());
@@ -84,7 +91,8 @@ public final class RegistrationMarks {
                             return marks.stream()
                                     .filter(mark -> exists && mark.czxid() == brokerEpoch)
                                     .findFirst()
-                                    .map(mark -> List.of(Op.delete(mark.path(), -1), Op.delete(path, -1)));
+                                    .map(mark ->
+                                            List.of(Op.setData(mark.path(), mark.data(), UNUSED), Op.delete(path, -1)));
                         }));
     }
 }

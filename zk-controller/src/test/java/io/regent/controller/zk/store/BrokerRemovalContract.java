@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.controller.GivenBrokers;
+import io.regent.controller.zk.client.SessionThread;
 import io.regent.controller.zk.client.ZkEnvironment;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
+import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.Znode;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.RegistrationMarks;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.RegistrationMarkZnode;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.CreateMode;
@@ -31,6 +36,7 @@ abstract class BrokerRemovalContract {
     private ZkEnvironment zk;
     private ZkHandle controller;
     private BrokerRegistrar registrar;
+    private volatile boolean paused;
 
     abstract ZkEnvironment open();
 
@@ -61,6 +67,69 @@ abstract class BrokerRemovalContract {
 
     private void remove(long epoch) {
         zk.get(controller.multi(removal(epoch).orElseThrow()));
+    }
+
+    private List<Znode> marks() {
+        zk.get(controller.sync(PATH));
+        List<String> paths = zk.get(controller.children(RegistrationMarkZnode.PARENT)).stream()
+                .map(name -> RegistrationMarkZnode.PARENT + "/" + name)
+                .toList();
+        return paths.stream()
+                .flatMap(path -> zk.get(controller.read(path)).stream())
+                .toList();
+    }
+
+    private void assertOnlyMark(long epoch, long previousEpoch) {
+        assertThat(marks()).singleElement().satisfies(mark -> {
+            assertThat(mark.czxid()).isEqualTo(epoch);
+            assertThat(RegistrationMarkZnode.decode(mark.path(), mark.data()))
+                    .contains(new RegistrationMark(previousEpoch));
+        });
+    }
+
+    /** Registers a broker that does not notice what happens to its registration. */
+    private long registerAndPause(ZkSession session) {
+        long epoch = register(pausable(session));
+        paused = true;
+        // A read that the registrar began before the pause must not see what the test does next.
+        zk.get(zk.handle(session).sync(PATH));
+        zk.get(zk.handle(session).read(PATH));
+        return epoch;
+    }
+
+    /** The session as a registrar sees it that cannot use it while {@link #paused} is set. */
+    private ZkSession pausable(ZkSession session) {
+        return new ZkSession() {
+            @Override
+            public void addListener(Listener listener) {
+                session.addListener(listener);
+            }
+
+            @Override
+            public void removeListener(Listener listener) {
+                session.removeListener(listener);
+            }
+
+            @Override
+            public Optional<ZkHandle> handle() {
+                return session.handle().filter(handle -> !paused);
+            }
+
+            @Override
+            public boolean isConnected() {
+                return session.isConnected();
+            }
+
+            @Override
+            public SessionThread thread() {
+                return session.thread();
+            }
+
+            @Override
+            public ZkSettings settings() {
+                return session.settings();
+            }
+        };
     }
 
     private long standing() {
@@ -113,5 +182,77 @@ abstract class BrokerRemovalContract {
         zk.get(controller.create(PATH, new byte[0], CreateMode.EPHEMERAL));
         assertThatThrownBy(() -> zk.get(controller.multi(late))).isInstanceOf(CompletionException.class);
         assertThat(standing()).isPositive();
+    }
+
+    @Test
+    void theFirstMarkIsTheGivenOneAndLaterOnesNameTheEpochBefore() {
+        registrar = new BrokerRegistrar(zk.session("broker"), BrokerZnode.PARENT, epochs::add);
+        long first = zk.get(registrar.register(GivenBrokers.broker(BROKER, -1).withMark(new RegistrationMark(7))));
+        assertOnlyMark(first, 7);
+        remove(first);
+        zk.await(() -> epochs.size() == 2);
+        assertOnlyMark(epochs.get(1), first);
+    }
+
+    @Test
+    void aBrokerThatGivesNoMarkIsUnclean() {
+        assertOnlyMark(register("broker"), RegistrationMark.UNCLEAN);
+    }
+
+    @Test
+    void theMarkOutlivesARemovalUntilTheSessionEnds() {
+        ZkSession session = zk.session("broker");
+        long epoch = registerAndPause(session);
+        remove(epoch);
+        assertThat(standing()).isNegative();
+        assertOnlyMark(epoch, RegistrationMark.UNCLEAN);
+        zk.expire(session);
+        zk.await(() -> marks().isEmpty());
+    }
+
+    @Test
+    void aRepeatedRemovalSparesAnUnmarkedBrokerThatTookTheId() {
+        List<Op> removal = removal(registerAndPause(zk.session("broker"))).orElseThrow();
+        zk.get(controller.multi(removal));
+        zk.get(controller.create(PATH, new byte[0], CreateMode.EPHEMERAL));
+        assertThatThrownBy(() -> zk.get(controller.multi(removal))).isInstanceOf(CompletionException.class);
+        assertThat(standing()).isPositive();
+    }
+
+    @Test
+    void unregisteringRemovesAMarkWhoseRegistrationIsGone() {
+        ZkSession session = zk.session("broker");
+        remove(registerAndPause(session));
+        zk.get(zk.handle(session).sync(PATH));
+        CompletableFuture<CompletableFuture<Void>> unregistered = new CompletableFuture<>();
+        session.thread().execute(() -> {
+            paused = false;
+            unregistered.complete(registrar.unregister());
+        });
+        zk.get(zk.get(unregistered));
+        assertThat(marks()).isEmpty();
+        assertThat(epochs).hasSize(1);
+    }
+
+    @Test
+    void registeringAgainReplacesTheRegistrationAndItsMark() {
+        long first = register("broker");
+        registrar.registerAgain();
+        zk.await(() -> epochs.size() == 2);
+        assertThat(standing()).isEqualTo(epochs.get(1)).isGreaterThan(first);
+        assertOnlyMark(epochs.get(1), first);
+    }
+
+    @Test
+    void registeringAgainSurvivesALostReply() {
+        ZkSession session = zk.session("broker");
+        long first = register(session);
+        zk.get(zk.handle(session).sync(PATH));
+        zk.get(zk.losingReply(session, () -> {
+            registrar.registerAgain();
+            return CompletableFuture.completedFuture(null);
+        }));
+        zk.await(() -> epochs.size() == 2);
+        assertOnlyMark(epochs.get(1), first);
     }
 }

@@ -7,6 +7,7 @@ import io.regent.controller.ControllerResponse;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.Event;
 import io.regent.controller.detect.HeartbeatTimeouts;
+import io.regent.controller.detect.HostResolver;
 import io.regent.controller.detect.SocketPeerWatch;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.JitWarmUp;
@@ -107,7 +108,7 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
                 config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
         ZkStore store = new ZkStore(session, self.id(), nodeRegistration::isRegistered);
         store.prepare();
-        BrokerChannels channels = new BrokerChannels(link);
+        BrokerChannels channels = new BrokerChannels(link, HostResolver.SYSTEM);
         Optional<SocketPeerWatch> peers = peerWatch(config, self);
         ControllerNode node = new ControllerNode(
                 settings, store, channels, peers.<PeerWatch>map(each -> each).orElse(PeerWatch.NONE));

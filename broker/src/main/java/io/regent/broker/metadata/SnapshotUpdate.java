@@ -72,13 +72,15 @@ final class SnapshotUpdate {
     private void applyTopic(String name, Optional<Uuid> idInRequest, List<UpdateMetadataPartitionState> states) {
         TopicMetadata old = topics.get(name);
         int highest = highestNumber(name, states);
-        PartitionMetadata[] partitions = old == null ? new PartitionMetadata[highest + 1] : old.copyForUpdate(highest);
-        for (UpdateMetadataPartitionState state : states) {
-            applyPartition(name, partitions, state);
-        }
         // Requests before version 7 carry no ids; an id once known is not forgotten for that.
         Uuid oldId = old == null ? Uuid.ZERO_UUID : old.id();
         Uuid id = idInRequest.filter(given -> !given.equals(Uuid.ZERO_UUID)).orElse(oldId);
+        // Another id means that this broker has missed a deletion; the former topic may have had more partitions.
+        boolean isSameTopic = old != null && (oldId.equals(id) || oldId.equals(Uuid.ZERO_UUID));
+        PartitionMetadata[] partitions = isSameTopic ? old.copyForUpdate(highest) : new PartitionMetadata[highest + 1];
+        for (UpdateMetadataPartitionState state : states) {
+            applyPartition(name, partitions, state);
+        }
         TopicMetadata next = new TopicMetadata(name, id, partitions);
         partitionCount += next.partitionCount() - (old == null ? 0 : old.partitionCount());
         replace(name, oldId, next);

@@ -1,6 +1,7 @@
 package io.regent.controller.link;
 
 import io.regent.controller.Announcements;
+import io.regent.controller.BrokerQuery;
 import io.regent.controller.Term;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -16,16 +17,13 @@ import org.slf4j.event.Level;
 /**
  * Sends the announcements of one term to one registration of a broker. One request is in flight at a time, since brokers process them
  * in order. After a lost connection the same request is sent again, which does no harm if the broker has already processed it. If the
- * broker changes its address, everything unsent goes to the new one.
+ * broker changes its address, everything unsent goes to the new one. The channel to a suspected broker keeps trying, but nobody waits for it.
  *
  * <p>The controller's loop calls the methods; everything else runs on the channel's event loop, which never blocks.
  */
 final class BrokerChannel {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerChannel.class);
-
-    private static final long FIRST_BACKOFF_MS = 50;
-    private static final long MAX_BACKOFF_MS = 1_000;
 
     /** Registering the metrics takes time that a takeover should not wait for. */
     private static final long METRICS_AFTER_MS = 1_000;
@@ -53,6 +51,8 @@ final class BrokerChannel {
     private final NewlyLedPartitions firstLeaders;
     private final Outbox outbox;
     private final RequestSource requests;
+    private final QueryChannel queries;
+    private final Backoff backoff = new Backoff();
 
     private volatile BrokerRegistration broker;
     /** The broker's address; empty while it has no usable listener. */
@@ -66,9 +66,18 @@ final class BrokerChannel {
     private boolean stateIsKnown;
     private RequestSource.Outgoing inFlight;
     private int unanswered;
-    private long backoffMs = FIRST_BACKOFF_MS;
-    /** Whether the current failure to connect was logged as a warning; it is logged once only. */
-    private boolean unreachableLogged;
+    /** Whether the last response was STALE_BROKER_EPOCH. A new connection is no success then. */
+    private boolean isRefused;
+
+    /** Used by the controller's loop only. */
+    private boolean isSuspected;
+
+    private boolean wasSuspected;
+
+    /** How many of the term's {@link DeletedTopics} were queued here or confirmed by the broker before. */
+    private long deletionsQueued;
+    /** How many of them the broker has when it has processed the request in flight. */
+    private long deletionsSent;
 
     private int yields;
     private boolean awaitingQuiet;
@@ -101,6 +110,7 @@ final class BrokerChannel {
         this.firstLeaders = new NewlyLedPartitions(broker.id());
         this.outbox = new Outbox(broker.id(), settings.maxRequestBytes() / 10 * 9);
         this.requests = new RequestSource(broker, shared, outbox);
+        this.queries = new QueryChannel(term, broker, eventLoop, shared::publish);
     }
 
     /** The current content of the registration. */
@@ -120,6 +130,36 @@ final class BrokerChannel {
     /** Whether requests can be sent now. Any thread. */
     boolean isReady() {
         return ready;
+    }
+
+    boolean isSuspected() {
+        return isSuspected;
+    }
+
+    /** Whether this registration is suspected or ever was. */
+    boolean wasSuspected() {
+        return wasSuspected;
+    }
+
+    /** A suspected broker is not waited for. One that is live again is connected to without waiting for the back-off. */
+    void setSuspected(boolean suspected) {
+        if (suspected == isSuspected) {
+            return;
+        }
+        isSuspected = suspected;
+        wasSuspected = true;
+        eventLoop.execute(() -> {
+            if (suspected) {
+                allAnswered();
+            } else if (!ready || inFlight != null) {
+                // After a cut, TCP itself may wait for many seconds before it repeats a handshake or a request.
+                moveTo(endpoint);
+            }
+        });
+    }
+
+    void query(BrokerQuery query) {
+        eventLoop.execute(() -> queries.add(query));
     }
 
     /**
@@ -151,16 +191,20 @@ final class BrokerChannel {
 
     private void moveTo(Optional<Endpoint> at) {
         endpoint = at;
+        queries.moveTo(at);
+        disconnect();
+        if (at.isEmpty()) {
+            allAnswered();
+        }
+        backoff.reset();
+        connect();
+    }
+
+    private void disconnect() {
         ready = false;
         if (connection != null) {
             connection.close();
         }
-        if (at.isEmpty()) {
-            allAnswered();
-        }
-        backoffMs = FIRST_BACKOFF_MS;
-        unreachableLogged = false;
-        connect();
     }
 
     /** The broker has just started, and the next announcement contains the complete state. */
@@ -168,26 +212,29 @@ final class BrokerChannel {
         eventLoop.execute(outbox::brokerHasNoState);
     }
 
-    /** Queues this broker's part of the announcements. */
-    void announce(Announcements announcements) {
-        announce(announcements, PartitionSet.EMPTY);
-    }
-
     /**
-     * The same.
+     * Queues this broker's part of the announcements.
      *
      * @param unserved new partitions whose metadata waits for {@link #served}, but at most {@link #MAX_UNSERVED_MS}
+     * @param deletions how many {@link DeletedTopics} the term has had up to these announcements
      */
-    void announce(Announcements announcements, PartitionSet unserved) {
-        shared.add();
+    void announce(Announcements announcements, PartitionSet unserved, long deletions) {
+        boolean isAwaited = !isSuspected;
+        if (isAwaited) {
+            shared.add();
+        }
         eventLoop.execute(() -> {
+            unanswered += isAwaited ? 1 : 0;
             if (closed) {
-                shared.done(1);
+                allAnswered();
                 return;
             }
-            unanswered++;
             announced++;
+            queueDeletions(deletions);
             outbox.add(announcements, unserved);
+            if (!isAwaited) {
+                outbox.limitDeletions();
+            }
             if (!unserved.isEmpty()) {
                 eventLoop.schedule(MAX_UNSERVED_MS, () -> release(unserved));
             }
@@ -200,6 +247,14 @@ final class BrokerChannel {
                 awaitQuiet();
             }
         });
+    }
+
+    /** Includes the deletions that were announced while the broker had another registration, or none. */
+    private void queueDeletions(long upTo) {
+        DeletedTopics deleted = shared.deletedTopics();
+        deleted.between(Math.max(deletionsQueued, deleted.confirmedBy(brokerId)), upTo)
+                .forEach(deletion -> outbox.addDeletions(deletion, PartitionSet.ofAll(deletion)));
+        deletionsQueued = upTo;
     }
 
     /** The leaders of these new partitions serve them. */
@@ -217,10 +272,8 @@ final class BrokerChannel {
         metrics.close();
         eventLoop.execute(() -> {
             closed = true;
-            ready = false;
-            if (connection != null) {
-                connection.close();
-            }
+            queries.moveTo(Optional.empty());
+            disconnect();
             queueSize = 0;
             allAnswered();
         });
@@ -237,7 +290,7 @@ final class BrokerChannel {
             return;
         }
         attempts++;
-        connection = eventLoop.connect(endpoint.get(), new ConnectionListener(endpoint.get()));
+        connection = eventLoop.connect(brokerId, endpoint.get(), new ConnectionListener(endpoint.get()));
     }
 
     private final class ConnectionListener implements BrokerConnection.Listener {
@@ -249,9 +302,10 @@ final class BrokerChannel {
 
         @Override
         public void ready() {
-            backoffMs = FIRST_BACKOFF_MS;
-            unreachableLogged = false;
-            LOG.info("[{}] connected to broker {} at {}", term, brokerId, at.connectionString());
+            if (!isRefused) {
+                backoff.reset();
+                LOG.info("[{}] connected to broker {} at {}", term, brokerId, at.connectionString());
+            }
             if (stateIsKnown) {
                 begin();
             } else {
@@ -262,26 +316,30 @@ final class BrokerChannel {
         @Override
         public void closed(String reason) {
             ready = false;
-            if (closed) {
-                return;
+            if (!closed) {
+                connectLater(at, reason);
             }
-            LOG.atLevel(unreachableLogged ? Level.DEBUG : Level.WARN)
-                    .log(
-                            "[{}] no connection to broker {} at {}, again in {} ms: {}",
-                            term,
-                            brokerId,
-                            at.connectionString(),
-                            backoffMs,
-                            reason);
-            unreachableLogged = true;
-            int attempt = attempts;
-            eventLoop.schedule(backoffMs, () -> {
-                if (attempt == attempts) {
-                    connect();
-                }
-            });
-            backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
         }
+    }
+
+    /** Only the first of a series of failures is logged as a warning. */
+    private void connectLater(Endpoint at, String reason) {
+        Level level = backoff.isFirst() ? Level.WARN : Level.DEBUG;
+        long delayMs = backoff.nextMs();
+        LOG.atLevel(level)
+                .log(
+                        "[{}] no connection to broker {} at {}, again in {} ms: {}",
+                        term,
+                        brokerId,
+                        at.connectionString(),
+                        delayMs,
+                        reason);
+        int attempt = attempts;
+        eventLoop.schedule(delayMs, () -> {
+            if (attempt == attempts) {
+                connect();
+            }
+        });
     }
 
     /** Before the first request, since that would give the broker metadata. Repeated on the next connection if this one is lost. */
@@ -316,6 +374,9 @@ final class BrokerChannel {
         Optional<RequestSource.Outgoing> next = requests.next(connection::version, yieldsToOthers());
         if (next.isPresent()) {
             metrics.sent(!requests.isEmpty());
+            if (!outbox.hasDeletions()) {
+                deletionsSent = deletionsQueued;
+            }
             send(next.get());
         } else if (requests.isEmpty()) {
             allAnswered();
@@ -361,13 +422,24 @@ final class BrokerChannel {
         var unused = over.send(outgoing.body()).whenComplete((answer, failure) -> {
             // If the answer is lost, the request stays in flight, and the next connection sends it again.
             if (failure == null && over == connection && !closed) {
-                answered(outgoing.batch(), answer);
+                isRefused = answer.isStaleBrokerEpoch();
+                if (isRefused) {
+                    // Either the broker has registered again, and this channel will be closed, or another broker has
+                    // its address.
+                    disconnect();
+                    connectLater(
+                            endpoint.orElseThrow(), "the broker there has a newer broker epoch than " + broker.epoch());
+                } else {
+                    answered(outgoing.batch(), answer);
+                }
             }
         });
     }
 
     private void answered(Outbox.Batch batch, BrokerResponse answer) {
         inFlight = null;
+        backoff.reset();
+        shared.deletedTopics().confirm(brokerId, deletionsSent);
         try {
             answers.take(batch, answer);
         } catch (RuntimeException e) {

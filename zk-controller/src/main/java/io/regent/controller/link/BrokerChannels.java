@@ -1,5 +1,6 @@
 package io.regent.controller.link;
 
+import io.netty.resolver.AddressResolverGroup;
 import io.regent.controller.Announcements;
 import io.regent.controller.BrokerQuery;
 import io.regent.controller.Term;
@@ -29,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link BrokerLink} with one {@link BrokerChannel} for each live broker.
+ * The {@link BrokerLink} with one {@link BrokerChannel} for each live or suspected broker.
  *
  * <p>Called by the controller's loop only; it never blocks. Only PLAINTEXT listeners are supported.
  */
@@ -53,9 +54,16 @@ public final class BrokerChannels implements BrokerLink {
     /** Whether the term has its first live brokers. One that registers after that has just started. */
     private boolean hasBrokers;
 
-    /** Channels over Netty. */
-    public BrokerChannels(LinkSettings settings) {
-        this(settings, new NettyTransport(settings));
+    /** The registrations that the next {@link #setLiveBrokers} keeps or opens channels to, besides the live ones. */
+    private List<BrokerRegistration> suspected = List.of();
+
+    /**
+     * Channels over Netty.
+     *
+     * @param resolver resolves host names; it must not block
+     */
+    public BrokerChannels(LinkSettings settings, AddressResolverGroup<?> resolver) {
+        this(settings, new NettyTransport(settings, resolver));
     }
 
     /**
@@ -77,6 +85,11 @@ public final class BrokerChannels implements BrokerLink {
     }
 
     @Override
+    public void setSuspectedBrokers(Term term, Collection<BrokerRegistration> brokers) {
+        suspected = List.copyOf(brokers);
+    }
+
+    @Override
     public void setLiveBrokers(Term term, Collection<BrokerRegistration> live) {
         if (unanswered == null) {
             unanswered = new UnansweredRequests(term, settings, listener);
@@ -84,6 +97,8 @@ public final class BrokerChannels implements BrokerLink {
         Map<Integer, BrokerRegistration> wanted = new HashMap<>();
         settings.unregistered().ifPresent(controller -> wanted.put(controller.id(), controller));
         live.forEach(broker -> wanted.put(broker.id(), broker));
+        Set<Integer> awaited = Set.copyOf(wanted.keySet());
+        suspected.forEach(broker -> wanted.putIfAbsent(broker.id(), broker));
         Set<Integer> known = new HashSet<>(channels.keySet());
         known.stream()
                 .filter(id -> !isSame(channels.get(id).broker(), wanted.get(id)))
@@ -95,6 +110,7 @@ public final class BrokerChannels implements BrokerLink {
             } else if (!channel.broker().equals(broker)) {
                 channel.registered(broker, reachableAt(term, broker));
             }
+            channels.get(broker.id()).setSuspected(!awaited.contains(broker.id()));
         }
         hasBrokers |= !live.isEmpty();
     }
@@ -116,7 +132,7 @@ public final class BrokerChannels implements BrokerLink {
         };
         endpoint(self)
                 .ifPresent(at -> loop.execute(() -> {
-                    var unused = done.thenRun(loop.connect(at, untilReady)::close);
+                    var unused = done.thenRun(loop.connect(self.id(), at, untilReady)::close);
                 }));
     }
 
@@ -184,19 +200,20 @@ public final class BrokerChannels implements BrokerLink {
         addressed.addAll(announcements.stopReplicas().keySet());
         UnansweredRequests current = unanswered;
         PartitionSet unserved = unserved(announcements);
+        long deletions = current.deletedTopics().record(announcements);
         // Counts as unanswered itself until every channel has its part; otherwise AllAnswered could be reported too
         // early.
         current.add();
         synchronized (distributing) {
             addressed.stream()
                     .map(channels::get)
-                    .filter(channel -> channel != null && isMeant(channel.broker(), announcements.image()))
+                    .filter(channel -> channel != null && isMeant(channel, announcements.image()))
                     .forEach(channel -> {
                         if (isSettled && announcements.complete().contains(channel.brokerId())) {
                             // It may have registered while the first decision was still being written.
                             channel.hasStarted();
                         }
-                        channel.announce(announcements, unserved);
+                        channel.announce(announcements, unserved, deletions);
                     });
         }
         current.done(1);
@@ -205,13 +222,24 @@ public final class BrokerChannels implements BrokerLink {
 
     /**
      * Whether the broker still has the registration that the decision was based on. A broker that has restarted since may have lost
-     * replicas; the next decision sends it everything.
+     * replicas; the next decision sends it everything. The image has no epoch of a suspected broker, but a registration that was never
+     * suspected is a later one.
      */
-    private static boolean isMeant(BrokerRegistration broker, ClusterImage decidedOn) {
+    private static boolean isMeant(BrokerChannel channel, ClusterImage decidedOn) {
         return decidedOn
-                .broker(broker.id())
-                .map(known -> known.epoch() == broker.epoch())
-                .orElse(true);
+                .broker(channel.brokerId())
+                .map(known -> known.epoch() == channel.broker().epoch())
+                .orElseGet(() -> channel.wasSuspected() || !decidedOn.isRegistered(channel.brokerId()));
+    }
+
+    @Override
+    public void query(Term term, BrokerQuery query) {
+        BrokerChannel channel = channels.get(query.brokerId());
+        if (channel != null
+                && unanswered.term().equals(term)
+                && channel.broker().epoch() == query.brokerEpoch()) {
+            channel.query(query);
+        }
     }
 
     /** The new partitions of each topic whose leaders are all connected, so that their first LeaderAndIsr will soon be answered. */
@@ -225,7 +253,7 @@ public final class BrokerChannels implements BrokerLink {
             boolean allConnected = numbers.stream()
                     .mapToObj(number -> channels.get(
                             announcements.state(new PartitionId(topic, number)).leader()))
-                    .allMatch(leader -> leader != null && leader.isReady());
+                    .allMatch(leader -> leader != null && leader.isReady() && !leader.isSuspected());
             if (allConnected) {
                 unserved.addAll(topic, numbers);
             }
@@ -269,6 +297,7 @@ public final class BrokerChannels implements BrokerLink {
     public void endTerm() {
         List.copyOf(channels.keySet()).forEach(this::drop);
         unanswered = null;
+        suspected = List.of();
         isSettled = false;
         hasBrokers = false;
     }
@@ -279,10 +308,4 @@ public final class BrokerChannels implements BrokerLink {
         metrics.removeMetric(TOTAL_QUEUE_SIZE);
         transport.close();
     }
-
-    @Override
-    public void setSuspectedBrokers(Term term, Collection<BrokerRegistration> suspected) {}
-
-    @Override
-    public void query(Term term, BrokerQuery query) {}
 }

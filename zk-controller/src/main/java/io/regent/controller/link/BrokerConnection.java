@@ -1,6 +1,9 @@
 package io.regent.controller.link;
 
+import io.regent.metadata.LogEnd;
+import io.regent.metadata.PartitionId;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -45,7 +48,26 @@ public interface BrokerConnection extends AutoCloseable {
         return CompletableFuture.completedFuture(true);
     }
 
-    /** Closes the connection, and unanswered requests fail. The listener is not called. */
+    /**
+     * Where the broker's logs end, whether or not it leads them.
+     *
+     * @param leaderEpochs the current leader epoch of each partition
+     * @return lacks the partitions that the broker cannot report now; fails if the connection is lost first
+     */
+    default CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, Integer> leaderEpochs) {
+        return new LogEndReader(this).read(leaderEpochs);
+    }
+
+    /**
+     * The broker's static or default {@code min.insync.replicas}.
+     *
+     * @return 1 if the broker refuses to tell; fails if the connection is lost first
+     */
+    default CompletableFuture<Integer> minIsr(int brokerId) {
+        return BrokerSettingsReader.minIsr(this, brokerId);
+    }
+
+    /** Closes the connection: unanswered requests fail, and what has not reached the broker never will. The listener is not called. */
     @Override
     void close();
 }

@@ -11,6 +11,8 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.CorrelationIdMismatchException;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
+import org.apache.kafka.common.requests.StopReplicaResponse;
+import org.apache.kafka.common.requests.UpdateMetadataResponse;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /** A broker's response. Immutable in effect; any thread. */
@@ -80,6 +82,22 @@ public sealed interface BrokerResponse {
                 body.position(body.position() + size);
             }
         }
+    }
+
+    /** The decoded response to a request other than LeaderAndIsr. */
+    default <T extends AbstractResponse> T as(Class<T> type) {
+        return type.cast(((Whole) this).response());
+    }
+
+    /** Whether the broker refused the whole control request because its own broker epoch is higher. */
+    default boolean isStaleBrokerEpoch() {
+        Errors error = switch (this) {
+            case LeaderAndIsr response -> response.error();
+            case Whole(UpdateMetadataResponse response) -> response.error();
+            case Whole(StopReplicaResponse response) -> response.error();
+            case Whole other -> Errors.NONE;
+        };
+        return error == Errors.STALE_BROKER_EPOCH;
     }
 
     /**

@@ -13,7 +13,7 @@ public interface BrokerTransport extends AutoCloseable {
         void schedule(long delayMs, Runnable task);
 
         /** Starts to connect. Called on the event loop. The listener is called there too, after this method has returned. */
-        BrokerConnection connect(Endpoint endpoint, BrokerConnection.Listener listener);
+        BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener);
     }
 
     /** The event loop for the next channel. */

@@ -48,7 +48,6 @@ final class ControlResponseHandler {
         }
     }
 
-    /** A stale broker epoch needs no event: the broker has registered again, which is observed in ZooKeeper. */
     private boolean isAccepted(String what, Errors error) {
         if (error == Errors.NONE) {
             return true;

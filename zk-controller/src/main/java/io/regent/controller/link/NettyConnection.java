@@ -12,13 +12,16 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.stream.ChunkedWriteHandler;
-import io.regent.controller.detect.HostResolver;
+import io.netty.resolver.AddressResolverGroup;
+import io.netty.util.NetUtil;
+import io.regent.metadata.Endpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +51,9 @@ final class NettyConnection implements BrokerConnection {
     private final String clientId;
     private final long timeoutMs;
     private final Listener listener;
+    /** The id that the broker has to confirm before it is sent anything; empty if there is no doubt. */
+    private final OptionalInt expectedId;
+
     private final Deque<Unanswered> unanswered = new ArrayDeque<>();
 
     private Channel channel;
@@ -55,30 +61,44 @@ final class NettyConnection implements BrokerConnection {
     private int nextCorrelationId;
     private boolean closed;
 
-    private NettyConnection(EventLoop loop, String clientId, long timeoutMs, Listener listener) {
+    private NettyConnection(EventLoop loop, LinkSettings settings, OptionalInt expectedId, Listener listener) {
         this.loop = loop;
-        this.clientId = clientId;
-        this.timeoutMs = timeoutMs;
+        this.clientId = Integer.toString(settings.nodeId());
+        this.timeoutMs = settings.requestTimeoutMs();
+        this.expectedId = expectedId;
         this.listener = listener;
     }
 
     /**
      * Starts to connect. Called on the event loop.
      *
-     * @param timeoutMs the timeout for connecting, and for each response
+     * <p>A cached name may lead to another broker that has the address now, and that broker would accept requests with a higher broker
+     * epoch than its own. So a broker that is reached by name is first asked for its id.
      */
     static NettyConnection open(
-            EventLoop loop, String host, int port, String clientId, long timeoutMs, Listener listener) {
-        NettyConnection connection = new NettyConnection(loop, clientId, timeoutMs, listener);
+            EventLoop loop,
+            AddressResolverGroup<?> resolver,
+            int brokerId,
+            Endpoint at,
+            LinkSettings settings,
+            Listener listener) {
+        boolean isCertain = brokerId == settings.nodeId()
+                || NetUtil.isValidIpV4Address(at.host())
+                || NetUtil.isValidIpV6Address(at.host());
+        NettyConnection connection = new NettyConnection(
+                loop, settings, isCertain ? OptionalInt.empty() : OptionalInt.of(brokerId), listener);
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .resolver(HostResolver.SYSTEM)
+                .resolver(resolver)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, timeoutMs))
+                // Closes with a reset. Otherwise the kernel would keep sending an old request, which could arrive after
+                // newer ones.
+                .option(ChannelOption.SO_LINGER, 0)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, connection.timeoutMs))
                 .handler(connection.new Pipeline());
-        ChannelFuture connecting = bootstrap.connect(host, port);
+        ChannelFuture connecting = bootstrap.connect(at.host(), at.port());
         connection.channel = connecting.channel();
         connecting.addListener(done -> connection.connected(done.isSuccess() ? null : done.cause()));
         return connection;
@@ -126,7 +146,7 @@ final class NettyConnection implements BrokerConnection {
         var unused = send(Body.of(
                         new ApiVersionsRequest.Builder().build(version).data(), version))
                 .thenAccept(answer -> {
-                    ApiVersionsResponse response = (ApiVersionsResponse) ((BrokerResponse.Whole) answer).response();
+                    ApiVersionsResponse response = answer.as(ApiVersionsResponse.class);
                     Errors error = Errors.forCode(response.data().errorCode());
                     if (error == Errors.UNSUPPORTED_VERSION && version > 0) {
                         requestVersions((short) 0);
@@ -134,9 +154,19 @@ final class NettyConnection implements BrokerConnection {
                         fail("the broker answered ApiVersions with " + error);
                     } else {
                         versions = response;
-                        listener.ready();
+                        expectedId.ifPresentOrElse(this::confirmId, listener::ready);
                     }
                 });
+    }
+
+    private void confirmId(int brokerId) {
+        var unused = BrokerSettingsReader.isAnotherBroker(this, brokerId).thenAccept(isAnother -> {
+            if (isAnother) {
+                fail("another broker listens at " + channel.remoteAddress());
+            } else {
+                listener.ready();
+            }
+        });
     }
 
     @Override
@@ -163,9 +193,8 @@ final class NettyConnection implements BrokerConnection {
         MetadataRequestData noTopics =
                 new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
         return send(Body.of(noTopics, version.get()))
-                .thenApply(answer -> !((MetadataResponse) ((BrokerResponse.Whole) answer).response())
-                        .brokers()
-                        .isEmpty());
+                .thenApply(
+                        answer -> !answer.as(MetadataResponse.class).brokers().isEmpty());
     }
 
     @Override

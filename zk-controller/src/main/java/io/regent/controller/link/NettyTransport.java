@@ -3,6 +3,7 @@ package io.regent.controller.link;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.resolver.AddressResolverGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.metadata.Endpoint;
 import java.util.concurrent.TimeUnit;
@@ -14,10 +15,12 @@ final class NettyTransport implements BrokerTransport {
     private static final int THREADS = 2;
 
     private final LinkSettings settings;
+    private final AddressResolverGroup<?> resolver;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
             THREADS, new DefaultThreadFactory("controller-link", true), NioIoHandler.newFactory());
 
-    NettyTransport(LinkSettings settings) {
+    NettyTransport(LinkSettings settings, AddressResolverGroup<?> resolver) {
+        this.resolver = resolver;
         this.settings = settings;
     }
 
@@ -49,14 +52,8 @@ final class NettyTransport implements BrokerTransport {
         }
 
         @Override
-        public BrokerConnection connect(Endpoint endpoint, BrokerConnection.Listener listener) {
-            return NettyConnection.open(
-                    loop,
-                    endpoint.host(),
-                    endpoint.port(),
-                    Integer.toString(settings.nodeId()),
-                    settings.requestTimeoutMs(),
-                    listener);
+        public BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener) {
+            return NettyConnection.open(loop, resolver, brokerId, endpoint, settings, listener);
         }
     }
 

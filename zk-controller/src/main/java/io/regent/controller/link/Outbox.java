@@ -4,9 +4,11 @@ import io.regent.controller.Announcements;
 import io.regent.controller.StopReplica;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * Queues what is to be sent to one registration of a broker, and decides the order of the requests, by the rules in
@@ -109,6 +111,9 @@ final class Outbox {
     /** Partitions that are new here are unknown to the broker. */
     private final PendingStates metadata = new PendingStates();
 
+    /** The metadata of deleted topics. It is kept apart, since a new topic of the same name may have fewer partitions. */
+    private final PendingStates deletions = new PendingStates();
+
     private final PendingStops stops = new PendingStops();
 
     private ClusterImage newest = ClusterImage.EMPTY;
@@ -177,6 +182,7 @@ final class Outbox {
         if (changed != null) {
             brokersChanged |= changed.isEmpty();
             metadata.add(newest, changed, announcements.newReplicas().partitions(), unserved);
+            addDeletions(newest, changed);
             metadataSinceQuiet = Math.min(MUCH_METADATA, metadataSinceQuiet) + changed.size();
         }
         List<StopReplica> stopped = announcements.stopReplicas().getOrDefault(brokerId, List.of());
@@ -195,23 +201,47 @@ final class Outbox {
         }
     }
 
+    /** Queues the metadata of those partitions whose topics are being deleted in the image, instead of what waits for them. */
+    void addDeletions(ClusterImage image, PartitionSet partitions) {
+        PartitionSet.Builder builder = PartitionSet.builder();
+        image.deletions().keySet().forEach(name -> builder.addAll(name, partitions.numbersOf(name)));
+        PartitionSet deleted = builder.build();
+        metadata.remove(deleted);
+        deletions.add(image, deleted, PartitionSet.EMPTY, PartitionSet.EMPTY);
+    }
+
+    boolean hasDeletions() {
+        return !deletions.isEmpty();
+    }
+
+    /** Discards deletions beyond {@link DeletedTopics#MAX_PARTITIONS}: they alone grow with the time for which a broker is away. */
+    void limitDeletions() {
+        while (deletions.size() > DeletedTopics.MAX_PARTITIONS) {
+            deletions.take(METADATA_BYTES);
+        }
+    }
+
     /** The leaders of these new partitions serve them: their metadata may be sent. */
     void served(PartitionSet partitions) {
         metadata.release(partitions);
     }
 
     boolean isEmpty() {
-        return leaderAndIsr.isEmpty() && metadata.isEmpty() && stops.isEmpty() && !brokersChanged;
+        return leaderAndIsr.isEmpty()
+                && metadata.isEmpty()
+                && deletions.isEmpty()
+                && stops.isEmpty()
+                && !brokersChanged;
     }
 
     /** How many partition states wait, over all kinds of requests. */
     int size() {
-        return leaderAndIsr.size() + metadata.size() + stops.size();
+        return leaderAndIsr.size() + metadata.size() + deletions.size() + stops.size();
     }
 
     /** Whether enough metadata was queued since the last quiet period to keep a broker busy for long, and some still waits. */
     boolean hasMuchMetadata() {
-        return metadataSinceQuiet >= MUCH_METADATA && !metadata.isEmpty();
+        return metadataSinceQuiet >= MUCH_METADATA && (!metadata.isEmpty() || hasDeletions());
     }
 
     /** No broker has had anything queued for a while. Metadata is counted from zero again. */
@@ -282,8 +312,9 @@ final class Outbox {
         if (former.isPresent()) {
             return former;
         }
-        List<TopicStates> unknown =
-                sentBeforeLeaderAndIsr < MAX_BEFORE_LEADER_AND_ISR ? metadata.takeNew(metadataBytes()) : List.of();
+        List<TopicStates> unknown = sentBeforeLeaderAndIsr < MAX_BEFORE_LEADER_AND_ISR && metadata.hasNew()
+                ? afterDeletions(metadata::takeNew)
+                : List.of();
         if (unknown.isEmpty() && !brokersChanged) {
             return Optional.empty();
         }
@@ -294,8 +325,18 @@ final class Outbox {
     }
 
     private Optional<Batch> takeMetadata() {
-        List<TopicStates> taken = metadata.take(metadataBytes());
+        List<TopicStates> taken = afterDeletions(metadata::take);
         return taken.isEmpty() && !brokersChanged ? Optional.empty() : Optional.of(metadata(taken));
+    }
+
+    /** Takes deletions, and then other metadata up to the size limit, unless that could name a topic before its deletion has arrived. */
+    private List<TopicStates> afterDeletions(IntFunction<List<TopicStates>> other) {
+        List<TopicStates> taken = new ArrayList<>(deletions.take(metadataBytes()));
+        if (deletions.isEmpty() && taken.stream().noneMatch(deleted -> metadata.hasTopic(deleted.name()))) {
+            taken.addAll(other.apply(metadataBytes()
+                    - taken.stream().mapToInt(TopicStates::bytes).sum()));
+        }
+        return taken;
     }
 
     private int metadataBytes() {

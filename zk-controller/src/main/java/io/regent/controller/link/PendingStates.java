@@ -53,6 +53,15 @@ final class PendingStates {
         return topic != null && topic.isNew(partition.partition());
     }
 
+    /** Whether any waiting partition is new to the broker. */
+    boolean hasNew() {
+        return newCount > 0;
+    }
+
+    boolean hasTopic(String name) {
+        return topics.containsKey(name);
+    }
+
     /** All waiting partitions are new to the broker. */
     void allAreNew() {
         for (PendingTopic topic : topics.values()) {

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * Counts the unanswered announcements of one term over all channels, and reports when there are none left. Also holds what else the
- * channels share: the term, its request builder and its encoded metadata. Any thread.
+ * channels share: the term, its request builder, its encoded metadata and its deleted topics. Any thread.
  */
 final class UnansweredRequests {
 
@@ -15,6 +15,7 @@ final class UnansweredRequests {
     private final ControlRequestBuilder requests;
     private final UpdateMetadataCache metadata;
     private final Consumer<LinkEvent> listener;
+    private final DeletedTopics deletedTopics = new DeletedTopics();
     private final AtomicInteger open = new AtomicInteger();
 
     UnansweredRequests(Term term, LinkSettings settings, Consumer<LinkEvent> listener) {
@@ -34,6 +35,10 @@ final class UnansweredRequests {
 
     UpdateMetadataCache metadata() {
         return metadata;
+    }
+
+    DeletedTopics deletedTopics() {
+        return deletedTopics;
     }
 
     void publish(LinkEvent event) {

@@ -17,13 +17,13 @@ public interface BrokerLink extends AutoCloseable {
     void start(Consumer<LinkEvent> listener);
 
     /**
-     * Sets the live brokers. Nothing more is sent to brokers that are missing here; one with a new broker epoch starts with an
+     * Sets the live brokers. Nothing more is sent to brokers that are neither here nor suspected; one with a new broker epoch starts with an
      * empty queue.
      */
     void setLiveBrokers(Term term, Collection<BrokerRegistration> live);
 
     /**
-     * Sets the suspected brokers, before they leave the live ones. Their channels stay, with everything that is unsent, and get
+     * Sets the suspected brokers, with effect from the next {@link #setLiveBrokers}. Their channels stay, with everything that is unsent, and get
      * further announcements; nobody waits for their responses.
      *
      * @param suspected the last known registration of each

@@ -13,6 +13,7 @@ import io.regent.controller.Event;
 import io.regent.controller.NewReplicas;
 import io.regent.controller.StopReplica;
 import io.regent.controller.Term;
+import io.regent.controller.detect.HostResolver;
 import io.regent.controller.loop.LinkEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
@@ -74,7 +75,8 @@ class BrokerChannelsTest {
     }
 
     private void open(int timeoutMs) {
-        link = new BrokerChannels(new LinkSettings(9, "PLAINTEXT", timeoutMs, 100_000_000, Optional.empty()));
+        link = new BrokerChannels(
+                new LinkSettings(9, "PLAINTEXT", timeoutMs, 100_000_000, Optional.empty()), HostResolver.SYSTEM);
         link.start(events::add);
     }
 
@@ -138,7 +140,8 @@ class BrokerChannelsTest {
         try (FakeBroker own = new FakeBroker()) {
             BrokerRegistration controller = broker(9, -1, own.port());
             link = new BrokerChannels(
-                    new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.of(controller)));
+                    new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.of(controller)),
+                    HostResolver.SYSTEM);
             link.start(events::add);
             link.setLiveBrokers(TERM, List.of(registration));
             SortedMap<Integer, PartitionSet> metadata = new TreeMap<>();

@@ -1,10 +1,12 @@
 package io.regent.controller.sim;
 
 import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -98,6 +100,17 @@ final class SimBroker {
 
     Set<Integer> liveBrokers() {
         return liveBrokers;
+    }
+
+    /** Where the replica's log ends; empty until a LeaderAndIsr has named it. */
+    Optional<LogEnd> logEnd(PartitionId partition) {
+        return Optional.ofNullable(replicas.get(partition))
+                .map(replica -> new LogEnd(NO_EPOCH, replica.log.records().size()));
+    }
+
+    /** The static {@code min.insync.replicas}. */
+    int minIsr() {
+        return 1;
     }
 
     /** The controller according to the last UpdateMetadata, if that had an address for it. */

@@ -3,11 +3,15 @@ package io.regent.controller.sim;
 import io.regent.controller.link.Body;
 import io.regent.controller.link.BrokerConnection;
 import io.regent.controller.link.BrokerResponse;
+import io.regent.metadata.LogEnd;
+import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -76,6 +80,25 @@ final class SimLink implements BrokerConnection {
         return call(() -> {
             boolean knows = !to.broker().liveBrokers().isEmpty();
             return () -> knows;
+        });
+    }
+
+    @Override
+    public CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, Integer> leaderEpochs) {
+        return call(() -> {
+            SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
+            for (PartitionId partition : leaderEpochs.keySet()) {
+                to.broker().logEnd(partition).ifPresent(end -> ends.put(partition, end));
+            }
+            return () -> ends;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Integer> minIsr(int brokerId) {
+        return call(() -> {
+            int minIsr = to.broker().minIsr();
+            return () -> minIsr;
         });
     }
 

@@ -35,7 +35,7 @@ final class SimTransport implements BrokerTransport {
             }
 
             @Override
-            public BrokerConnection connect(Endpoint endpoint, BrokerConnection.Listener listener) {
+            public BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener) {
                 SimNode to = network.at(endpoint.port());
                 SimLink link = new SimLink(network, from, to, thread, listener);
                 process.onDeath(() -> link.breakOff(true));

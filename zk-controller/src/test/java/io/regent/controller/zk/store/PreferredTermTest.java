@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.GivenBrokers;
+import io.regent.controller.detect.HostResolver;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.FakeBroker;
 import io.regent.controller.link.LinkSettings;
@@ -91,7 +92,8 @@ class PreferredTermTest {
         ControllerNode controller = zk.own(new ControllerNode(
                 new NodeSettings(id, candidacy, onlyRules, ControllerSettings.DEFAULTS, false, 300_000),
                 new ZkStore(session, id, registrar::isRegistered),
-                new BrokerChannels(new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered)),
+                new BrokerChannels(
+                        new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered), HostResolver.SYSTEM),
                 PeerWatch.NONE));
         controller.start();
         return new Node(session, controller, listener);

@@ -6,6 +6,7 @@ import io.regent.controller.ControllerSettings;
 import io.regent.controller.Event;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Outcome;
+import io.regent.controller.detect.HostResolver;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.FakeBroker;
 import io.regent.controller.link.LinkSettings;
@@ -38,7 +39,8 @@ record TestNode(
         ControllerNode controller = zk.own(new ControllerNode(
                 new NodeSettings(id, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000),
                 new ZkStore(session, id, registrar::isRegistered),
-                new BrokerChannels(new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty())),
+                new BrokerChannels(
+                        new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()), HostResolver.SYSTEM),
                 PeerWatch.NONE));
         controller.start();
         return new TestNode(id, session, registrar, controller, broker);

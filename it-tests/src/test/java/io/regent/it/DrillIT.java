@@ -70,12 +70,35 @@ class DrillIT {
                 "znode",
                 "zookeeper",
                 "reassign",
-                "disk"
+                "disk",
+                "power"
             })
     void theClusterHealsFromEachFaultAndLosesNothing(String fault) throws Exception {
         String report = PeerProcess.regent("drill", "--fault", fault, "--pause=1", "--expect=60000");
 
         assertThat(report).contains("Nothing acknowledged was lost.").containsPattern("duplicated\\s+0");
+    }
+
+    @Test
+    @Tag("long")
+    void staggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {
+        Path plan = Files.writeString(directory.resolve("power.drill"), "power --victims 3 --stagger 500 --damaged 1");
+
+        assertThat(PeerProcess.regent("drill", "--plan=" + plan, "--pause=1"))
+                .contains("500 ms apart", "tails lost", "Nothing acknowledged was lost.");
+    }
+
+    @Test
+    @Tag("long")
+    void recordsThatAllReplicasLoseAreNotBlamedOnTheFailover() throws Exception {
+        NodeArguments.use();
+        PeerProcess.Result result = PeerProcess.run(
+                RegentJvm.command(List.of("-Xmx512m"), "drill", "--fault=power", "--victims=3", "--pause=1"), "");
+
+        assertThat(result.output())
+                .contains("no system could keep them. The failover lost none.")
+                .doesNotContain("gave up");
+        assertThat(result.exitCode()).isEqualTo(1);
     }
 
     @Test

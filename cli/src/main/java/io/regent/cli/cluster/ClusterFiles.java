@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The files of a local cluster: where each node keeps its data and log, and the properties files.
@@ -90,6 +91,14 @@ public record ClusterFiles(Path directory) {
     /** A broker's log directory, counted from 1. */
     public Path logDir(NodeName node, int number) {
         return of(node).resolve(number == 1 ? "data" : "data-" + number);
+    }
+
+    /** The log directories that a broker's properties file names. */
+    public List<Path> logDirs(NodeName broker) {
+        return setting(broker, "log.dirs").stream()
+                .flatMap(paths -> Stream.of(paths.split(",", -1)))
+                .map(path -> Path.of(path.strip()))
+                .toList();
     }
 
     /** Writes the properties file of every node. Each broker gets the {@code overrides}. */

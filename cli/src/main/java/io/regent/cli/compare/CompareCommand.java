@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
         name = "compare",
         description = {
             "Measure Regent and Apache Kafka side by side on this machine.",
-            "Without a subcommand: the start, the memory, four drills and the metadata of Regent, of Kafka in ZooKeeper mode and of Kafka in"
+            "Without a subcommand: the start, the memory, five drills and the metadata of Regent, of Kafka in ZooKeeper mode and of Kafka in"
                     + " KRaft mode, one cluster after the other. Exits 1 when a record is lost, or a cluster does not start or recover.",
             "",
             "Without --kafka-home and --kraft-home, a clone of Regent's sources fetches Apache Kafka with Maven."

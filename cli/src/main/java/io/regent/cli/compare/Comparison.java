@@ -29,7 +29,7 @@ record Comparison(List<SystemResult> systems, List<Scenario> scenarios, int roun
                     + " shorter pause count as a failure.",
             "Here the controller is always a broker that leads partitions, in KRaft mode too. For a cluster with controllers of their own, the"
                     + " killed leader is the drill that counts.",
-            "A machine that loses power or its network closes no connections: that is the hang, not the kill. After a hang the wait is that of a"
+            "A machine that stays without power or network closes no connections: that is the hang, not the kill. After a hang the wait is that of a"
                     + " client which turns to the new leaders at once.",
             "Twelve partitions do not show how a takeover grows with the cluster, which is what KRaft improves most over ZooKeeper mode.");
 

@@ -109,6 +109,7 @@ public final class DrillHtml {
                 count("Not acknowledged", verdict.unknown().total(), false),
                 count("Not acknowledged, but in the log", verdict.unknown().present(), false),
                 count("Lost", verdict.lost(), true),
+                count("Lost by all replicas in a power cut", verdict.lostByAllReplicas(), false),
                 count("Duplicated", verdict.duplicated(), true),
                 count("Reordered", verdict.reordered(), true),
                 count("Not written by this drill", verdict.foreign(), true)));

@@ -91,6 +91,7 @@ public final class DrillJson {
         json.writeNumberField("unknown", verdict.unknown().total());
         json.writeNumberField("unknownPresent", verdict.unknown().present());
         json.writeNumberField("lost", verdict.lost());
+        json.writeNumberField("lostByAllReplicas", verdict.lostByAllReplicas());
         json.writeNumberField("duplicated", verdict.duplicated());
         json.writeNumberField("reordered", verdict.reordered());
         json.writeNumberField("foreign", verdict.foreign());

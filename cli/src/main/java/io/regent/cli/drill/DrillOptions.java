@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
  */
 final class DrillOptions {
     private static final int DEFAULT_BROKERS = 3;
-    private static final int MAX_BROKERS = 64;
+    static final int MAX_BROKERS = 64;
     private static final int ENSEMBLE = 3;
     private static final int MAX_ZOOKEEPERS = 7;
     private static final int MAX_PARTITIONS = 10_000;
@@ -125,6 +125,7 @@ final class DrillOptions {
         requireWithin("--brokers", size, 1, MAX_BROKERS);
         requireWithin("--zookeepers", servers, 1, MAX_ZOOKEEPERS);
         checkLoad(size);
+        plan.steps().forEach(step -> requireWithin("--victims", step.fault().victims(), 1, size));
         if (needs(plan, Need.ENSEMBLE) && servers < ENSEMBLE) {
             throw new CommandFailure("--fault zookeeper needs an ensemble: --zookeepers " + ENSEMBLE);
         }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,9 @@ final class DrillRound implements Scene {
     /** Up to so many intervals between two records, a gap is the jitter of a healthy cluster. */
     private static final int USUAL_INTERVALS = 4;
 
+    /** A Kafka broker exits after each start until its old session has ended, which takes a few starts. */
+    private static final int MAX_STARTS = 30;
+
     private final DrillContext context;
     private final Step step;
     private final int number;
@@ -52,6 +56,7 @@ final class DrillRound implements Scene {
     private final Expectation expected;
     private final List<Integer> interrupted;
     private final Set<Integer> markedWritable = new HashSet<>();
+    private final Map<BrokerAddress, Integer> supervisedStarts = new LinkedHashMap<>();
     private FailoverTimeline timeline;
     private int shown;
 
@@ -196,7 +201,7 @@ final class DrillRound implements Scene {
     }
 
     private boolean awaitRecovery() {
-        boolean recovered = context.waiter().await(this::lookForRecovery);
+        boolean recovered = await(this::lookForRecovery);
         if (!recovered) {
             timeline.mark(
                     Stage.GAVE_UP,
@@ -367,19 +372,45 @@ final class DrillRound implements Scene {
 
     @Override
     public void pause() {
-        context.waiter().sleep(step.pauseMs());
+        sleep(step.pauseMs());
+    }
+
+    @Override
+    public void sleep(long ms) {
+        context.waiter().sleep(ms);
+    }
+
+    @Override
+    public void damageLogs(List<BrokerAddress> down, Runnable damage) {
+        new DestroyedRecords(context, before, down).noteDuring(damage);
+    }
+
+    @Override
+    public void startSupervised(BrokerAddress broker) {
+        boolean again = supervisedStarts.merge(broker, 1, Integer::sum) > 1;
+        mark(Stage.RESTARTED, broker, cluster().restart(broker) + (again ? ", after it had exited" : ""));
+    }
+
+    private void restartExitedBrokers() {
+        supervisedStarts.keySet().stream()
+                .filter(broker -> supervisedStarts.get(broker) < MAX_STARTS
+                        && !cluster().nodes().runs(broker))
+                .toList()
+                .forEach(this::startSupervised);
     }
 
     @Override
     public boolean await(BooleanSupplier condition) {
-        return context.waiter().await(condition);
+        return context.waiter().await(() -> {
+            restartExitedBrokers();
+            return condition.getAsBoolean();
+        });
     }
 
     @Override
     public boolean awaitInSync(BrokerAddress broker) {
         boolean inSync = await(() -> {
-            boolean rejoined = context.observer()
-                    .observeWithout(broker)
+            boolean rejoined = witnessOf(broker)
                     .filter(metadata ->
                             metadata.inSync(broker.id(), context.workload().partitions()))
                     .isPresent();
@@ -395,6 +426,13 @@ final class DrillRound implements Scene {
                                 : " is not back in the ISR after "
                                         + context.waiter().timeoutMs() / 1_000 + " s"));
         return inSync;
+    }
+
+    /** The metadata of another broker, if the cluster has one. */
+    private Optional<BrokerView> witnessOf(BrokerAddress broker) {
+        return before.live().size() == 1
+                ? context.observer().observe()
+                : context.observer().observeWithout(broker);
     }
 
     private void show() {

@@ -66,7 +66,10 @@ public final class DrillText {
                     verdict.unknown().total(),
                     "without an acknowledgement; " + verdict.unknown().present() + " of them are in the log"));
         }
-        lines.add(figure("lost", verdict.lost(), ""));
+        lines.add(figure(
+                "lost",
+                verdict.lost(),
+                verdict.lostByAllReplicas() == 0 ? "" : verdict.lostByAllReplicas() + " of them by all replicas"));
         lines.add(figure("duplicated", verdict.duplicated(), ""));
         lines.add(figure("reordered", verdict.reordered(), ""));
         if (verdict.foreign() > 0) {
@@ -94,9 +97,22 @@ public final class DrillText {
                 .stripTrailing();
     }
 
+    private static String causeOfLoss(Verdict verdict) {
+        long destroyed = verdict.lostByAllReplicas();
+        if (destroyed == 0) {
+            return "";
+        }
+        return destroyed == verdict.lost()
+                ? " The power cut removed them from all replicas, so no system could keep them. The failover lost none."
+                : " The power cut removed " + destroyed
+                        + " from all replicas, so no system could keep those. The failover lost "
+                        + (verdict.lost() - destroyed) + ".";
+    }
+
     public static String conclusion(DrillResult result) {
         if (!result.verdict().nothingLost()) {
-            return "FAILED: " + result.verdict().lost() + " acknowledged records are lost.";
+            return "FAILED: " + result.verdict().lost() + " acknowledged records are lost."
+                    + causeOfLoss(result.verdict());
         }
         if (result.verdict().foreign() > 0) {
             return "FAILED: the log holds records that this drill did not write there.";

@@ -44,6 +44,9 @@ record FailoverReport(List<FailoverResult> results) {
         times(table, "Restarted, in every ISR after, ms", FailoverResult::rejoinedMs);
         count(table, "Records acknowledged", Verdict::acknowledged);
         count(table, "Records lost", Verdict::lost);
+        if (results.stream().anyMatch(result -> result.drill().verdict().lostByAllReplicas() > 0)) {
+            count(table, "Of those, lost by all replicas", Verdict::lostByAllReplicas);
+        }
         count(table, "Records duplicated", Verdict::duplicated);
         if (results.getFirst().drill().transfers().isPresent()) {
             for (TransferFigure figure : TransferFigure.values()) {

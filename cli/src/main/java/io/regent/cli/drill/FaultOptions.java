@@ -6,6 +6,7 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.drill.fault.Fault;
 import io.regent.cli.drill.fault.Faults;
 import io.regent.cli.drill.fault.Need;
+import io.regent.cli.drill.fault.PowerCut;
 import io.regent.cli.drill.fault.Victim;
 import java.util.OptionalLong;
 import picocli.CommandLine.Option;
@@ -26,7 +27,8 @@ final class FaultOptions {
                     "kill (-9), stop (in order), hang (SIGSTOP), cut (no packets), cut-zookeeper (none between the"
                             + " broker and ZooKeeper), znode (/controller is deleted), session (the controller's session ends),"
                             + " zookeeper (its servers are killed), restart (all brokers in turn), reassign (kill while replicas"
-                            + " move) or disk (a log directory fills up) (default: kill).")
+                            + " move), disk (a log directory fills up) or power (kill, loss of unflushed data, and a start at once)"
+                            + " (default: kill).")
     private String fault;
 
     @Option(
@@ -36,6 +38,25 @@ final class FaultOptions {
                     "controller, leader (of partition 0), follower (the broker that leads most partitions, but is not"
                             + " the controller), each (these three in turn) or a broker id (default: controller).")
     private String victim;
+
+    @Option(
+            names = "--victims",
+            paramLabel = "N",
+            description = "For --fault power: how many brokers fail, of which --victim is the last (default: 1).")
+    private Integer victims;
+
+    @Option(
+            names = "--stagger",
+            paramLabel = "MS",
+            description = "For --fault power: the time between the deaths of two victims (default: 0, together).")
+    private Integer staggerMs;
+
+    @Option(
+            names = "--damaged",
+            paramLabel = "N",
+            description =
+                    "For --fault power: how many victims lose unflushed data, counted from the last (default: all).")
+    private Integer damaged;
 
     @Option(
             names = "--pause",
@@ -55,7 +76,7 @@ final class FaultOptions {
      * @throws CommandFailure naming the wrong option
      */
     Step step(Integer rounds, FaultOptions common) {
-        Fault kind = Faults.named(first(fault, common.fault, "kill"));
+        Fault kind = fault(common);
         if (victim != null && !kind.needs().contains(Need.VICTIM)) {
             throw new CommandFailure("--fault " + kind.name() + " has its own victim: leave out --victim");
         }
@@ -75,6 +96,27 @@ final class FaultOptions {
                 pause * 1_000L,
                 expected == null ? OptionalLong.empty() : OptionalLong.of(expected),
                 false);
+    }
+
+    private Fault fault(FaultOptions common) {
+        Fault kind = Faults.named(first(fault, common.fault, "kill"));
+        if (kind instanceof PowerCut) {
+            return powerCut(common);
+        }
+        if (victims != null || staggerMs != null || damaged != null) {
+            throw new CommandFailure("--victims, --stagger and --damaged are for --fault power, not " + kind.name());
+        }
+        return kind;
+    }
+
+    private PowerCut powerCut(FaultOptions common) {
+        int failing = first(victims, common.victims, 1);
+        int apartMs = first(staggerMs, common.staggerMs, 0);
+        int losing = first(damaged, common.damaged, failing);
+        requireWithin("--victims", failing, 1, DrillOptions.MAX_BROKERS);
+        requireWithin("--stagger", apartMs, 0, Integer.MAX_VALUE);
+        requireWithin("--damaged", losing, 0, failing);
+        return new PowerCut(failing, apartMs, losing);
     }
 
     private static <T> T first(T own, T common, T otherwise) {

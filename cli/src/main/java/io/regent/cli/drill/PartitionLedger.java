@@ -26,6 +26,7 @@ final class PartitionLedger {
     private final List<Gap> roundGaps = new ArrayList<>();
     private final BitSet acknowledged = new BitSet();
     private final BitSet direct = new BitSet();
+    private final BitSet destroyed = new BitSet();
     private final long[] bucketOf = new long[BUCKETS];
     private int sent;
     private long lastAckNanos;
@@ -69,6 +70,11 @@ final class PartitionLedger {
         if (firstAckAfterKillNanos == 0 && sentNanos - killedNanos >= 0 && killedNanos != Long.MAX_VALUE) {
             firstAckAfterKillNanos = nowNanos;
         }
+    }
+
+    /** Records that a fault has removed a record from all replicas. */
+    synchronized void destroyed(int sequence) {
+        destroyed.set(sequence);
     }
 
     private void note(Gap gap) {
@@ -133,7 +139,8 @@ final class PartitionLedger {
     }
 
     synchronized PartitionWrites writes() {
-        return new PartitionWrites(partition, sent, (BitSet) acknowledged.clone(), (BitSet) direct.clone());
+        return new PartitionWrites(
+                partition, sent, (BitSet) acknowledged.clone(), (BitSet) direct.clone(), (BitSet) destroyed.clone());
     }
 
     /** The writes in one tenth of a second. */

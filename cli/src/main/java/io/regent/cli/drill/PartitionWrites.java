@@ -9,5 +9,6 @@ import java.util.BitSet;
  * @param sent number of records passed to the producer: sequences 0 to {@code sent - 1}
  * @param acknowledged the acknowledged sequences; the others may be in the log or not
  * @param direct the sequences that a {@link DirectWriter} sent
+ * @param destroyed the sequences that a fault removed from all replicas
  */
-record PartitionWrites(int partition, int sent, BitSet acknowledged, BitSet direct) {}
+record PartitionWrites(int partition, int sent, BitSet acknowledged, BitSet direct, BitSet destroyed) {}

@@ -19,6 +19,7 @@ final class Verifier {
         long acknowledged = 0;
         long unknownPresent = 0;
         long lost = 0;
+        long lostByAllReplicas = 0;
         long duplicated = 0;
         long reordered = 0;
         List<String> samples = new ArrayList<>();
@@ -32,7 +33,9 @@ final class Verifier {
                 duplicated += Math.max(0, copies - 1);
                 if (isAcknowledged && copies == 0) {
                     lost++;
-                    if (samples.size() < MAX_SAMPLES) {
+                    if (partition.destroyed().get(sequence)) {
+                        lostByAllReplicas++;
+                    } else if (samples.size() < MAX_SAMPLES) {
                         samples.add("record " + sequence + " of partition " + partition.partition());
                     }
                 }
@@ -45,6 +48,7 @@ final class Verifier {
                 acknowledged,
                 new Verdict.Unknown(sent - acknowledged, unknownPresent),
                 lost,
+                lostByAllReplicas,
                 duplicated,
                 reordered,
                 readBack.foreign(),

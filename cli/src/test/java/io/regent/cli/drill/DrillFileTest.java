@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.drill.fault.Faults;
+import io.regent.cli.drill.fault.PowerCut;
 import io.regent.cli.drill.fault.Victim;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +43,19 @@ class DrillFileTest {
         assertThat(step)
                 .isEqualTo(
                         new Step(Faults.named("hang"), new Victim.Leader(), 3, 1_000, OptionalLong.of(2_500), false));
+    }
+
+    @Test
+    void aPowerCutHasOptionsOfItsOwn() {
+        assertThat(PlannedFault.parse(List.of("power", "--victims=3", "--stagger=500", "--damaged=1"), common)
+                        .fault())
+                .isEqualTo(new PowerCut(3, 500, 1));
+        assertThat(PlannedFault.parse(List.of("power", "--victims=2"), common).fault())
+                .isEqualTo(new PowerCut(2, 0, 2));
+        assertThatThrownBy(() -> PlannedFault.parse(List.of("power", "--damaged=2"), common))
+                .hasMessageContaining("--damaged");
+        assertThatThrownBy(() -> PlannedFault.parse(List.of("kill", "--victims=2"), common))
+                .hasMessageContaining("are for --fault power");
     }
 
     @Test

@@ -46,7 +46,7 @@ class DrillTextTest {
     }
 
     private static Verdict verdict(long lost, long foreign) {
-        return new Verdict(100, new Verdict.Unknown(3, 1), lost, 0, 0, foreign, List.of());
+        return new Verdict(100, new Verdict.Unknown(3, 1), lost, 0, 0, 0, foreign, List.of());
     }
 
     @Test

@@ -64,7 +64,7 @@ public final class SampleDrills {
                 new Workload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false),
                 List.of(rounds),
                 rounds[0].longestGapsNanos(),
-                new Verdict(7_080, new Verdict.Unknown(0, 0), lost, 0, 0, 0, List.of()),
+                new Verdict(7_080, new Verdict.Unknown(0, 0), lost, 0, 0, 0, 0, List.of()),
                 7_080,
                 Optional.empty());
     }

@@ -16,7 +16,7 @@ class VerifierTest {
         for (int sequence : acknowledged) {
             set.set(sequence);
         }
-        return new PartitionWrites(partition, sent, set, new BitSet());
+        return new PartitionWrites(partition, sent, set, new BitSet(), new BitSet());
     }
 
     private void inLog(int partition, int... sequences) {
@@ -30,7 +30,7 @@ class VerifierTest {
         inLog(0, 0, 1, 2);
         inLog(1, 0);
         Verdict verdict = Verifier.verify(List.of(writes(0, 3, 0, 1, 2), writes(1, 1, 0)), log);
-        assertThat(verdict).isEqualTo(new Verdict(4, new Verdict.Unknown(0, 0), 0, 0, 0, 0, List.of()));
+        assertThat(verdict).isEqualTo(new Verdict(4, new Verdict.Unknown(0, 0), 0, 0, 0, 0, 0, List.of()));
         assertThat(verdict.nothingLost()).isTrue();
     }
 
@@ -41,6 +41,18 @@ class VerifierTest {
         assertThat(verdict.lost()).isEqualTo(1);
         assertThat(verdict.lostSamples()).containsExactly("record 1 of partition 3");
         assertThat(verdict.nothingLost()).isFalse();
+    }
+
+    @Test
+    void aLossFromAllReplicasCountsApartIfTheRecordWasAcknowledgedAndNotWrittenAgain() {
+        inLog(0, 0);
+        PartitionWrites writes = writes(0, 4, 0, 1, 2);
+        writes.destroyed().set(0);
+        writes.destroyed().set(2, 4);
+        Verdict verdict = Verifier.verify(List.of(writes), log);
+        assertThat(verdict.lost()).isEqualTo(2);
+        assertThat(verdict.lostByAllReplicas()).isEqualTo(1);
+        assertThat(verdict.lostSamples()).containsExactly("record 1 of partition 0");
     }
 
     @Test
@@ -71,7 +83,7 @@ class VerifierTest {
         inLog(0, 0, 2, 1, 3);
         BitSet direct = new BitSet();
         direct.set(2);
-        PartitionWrites writes = new PartitionWrites(0, 4, new BitSet(), direct);
+        PartitionWrites writes = new PartitionWrites(0, 4, new BitSet(), direct, new BitSet());
         assertThat(Verifier.verify(List.of(writes), log).reordered()).isZero();
     }
 
@@ -91,7 +103,8 @@ class VerifierTest {
     void samplesOfTheLostAreBounded() {
         BitSet all = new BitSet();
         all.set(0, 100_000);
-        Verdict verdict = Verifier.verify(List.of(new PartitionWrites(0, 100_000, all, new BitSet())), log);
+        Verdict verdict =
+                Verifier.verify(List.of(new PartitionWrites(0, 100_000, all, new BitSet(), new BitSet())), log);
         assertThat(verdict.lost()).isEqualTo(100_000);
         assertThat(verdict.lostSamples()).hasSize(20);
     }

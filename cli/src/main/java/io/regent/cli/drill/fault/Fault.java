@@ -28,6 +28,11 @@ public interface Fault {
         return 1;
     }
 
+    /** How many brokers it needs to fail. */
+    default int victims() {
+        return 1;
+    }
+
     Effect effect();
 
     /**

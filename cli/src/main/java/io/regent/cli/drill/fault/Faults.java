@@ -17,7 +17,8 @@ public final class Faults {
             new LostZooKeeper(),
             new RollingRestart(),
             new KillDuringMoves(),
-            new FullDisk());
+            new FullDisk(),
+            new PowerCut(1, 0, 1));
 
     private Faults() {}
 

@@ -41,6 +41,15 @@ public interface Scene {
     /** Waits for the time of {@code --pause}. */
     void pause();
 
+    /** Waits for this many milliseconds. */
+    void sleep(long ms);
+
+    /** Runs damage to the logs of killed brokers, and notes the records that it removes from all of their replicas. */
+    void damageLogs(List<BrokerAddress> down, Runnable damage);
+
+    /** Starts a killed broker without waiting for it, and again whenever it exits in this round, as a supervisor would. */
+    void startSupervised(BrokerAddress broker);
+
     /** Waits until a condition holds; false when it does not in time. */
     boolean await(BooleanSupplier condition);
 

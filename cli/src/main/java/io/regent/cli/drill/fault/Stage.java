@@ -4,6 +4,7 @@ package io.regent.cli.drill.fault;
 public enum Stage {
     KILLED("killed"),
     FAULT("fault"),
+    TAILS_LOST("tails lost"),
     NOTICED("noticed"),
     CONTROLLER_GONE("/controller"),
     ELECTED("elected"),

@@ -7,11 +7,14 @@ import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.NodeBeans;
 import io.regent.cli.node.Signal;
+import io.regent.cli.node.StoredLogs;
 import io.regent.cli.node.ZooKeeperProbe;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.management.ObjectName;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The processes and connections of a drill's own cluster.
@@ -22,6 +25,7 @@ final class LocalNodes implements OwnNodes {
     private static final ObjectName ZOOKEEPER_BEANS = NodeBeans.name("org.apache.ZooKeeperService:*");
     private static final int PROBE_TIMEOUT_MS = 2_000;
     private static final long START_TIMEOUT_MS = 60_000;
+    private static final long END_TIMEOUT_MS = 60_000;
 
     private final LocalCluster cluster;
     private final Optional<Network> network;
@@ -76,6 +80,38 @@ final class LocalNodes implements OwnNodes {
         NodeName node = NodeName.broker(broker.id());
         return "broker " + broker.id() + " has no space left in "
                 + SmallDisk.fill(cluster.pidOf(node), cluster.files().logDir(node, 2));
+    }
+
+    @Override
+    public boolean runs(BrokerAddress broker) {
+        return cluster.stateOf(NodeName.broker(broker.id())).alive();
+    }
+
+    /** @throws CommandFailure when a broker that was stopped or killed does not end in time */
+    void awaitEnd(BrokerAddress broker) {
+        if (!cluster.awaitEnd(NodeName.broker(broker.id()), END_TIMEOUT_MS)) {
+            throw new CommandFailure(
+                    "broker " + broker.id() + " still runs " + END_TIMEOUT_MS / 1_000 + " s after it was stopped");
+        }
+    }
+
+    @Override
+    public String cutUnflushedTails(BrokerAddress broker) {
+        long bytes =
+                logsOf(broker).stream().mapToLong(StoredLogs::cutUnflushedTails).sum();
+        return "broker " + broker.id() + ", " + bytes + " unflushed bytes of its logs";
+    }
+
+    @Override
+    public void readValues(BrokerAddress broker, TopicPartition partition, Consumer<byte[]> values) {
+        logsOf(broker).forEach(logs -> logs.readValues(partition, values));
+    }
+
+    private List<StoredLogs> logsOf(BrokerAddress broker) {
+        awaitEnd(broker);
+        return cluster.files().logDirs(NodeName.broker(broker.id())).stream()
+                .map(StoredLogs::new)
+                .toList();
     }
 
     @Override

@@ -33,7 +33,6 @@ import org.apache.kafka.common.Uuid;
  */
 public final class OwnCluster implements ClusterUnderTest {
     private static final long START_TIMEOUT_MS = 120_000;
-    private static final long END_TIMEOUT_MS = 60_000;
 
     private final LocalCluster cluster;
     private final String description;
@@ -237,10 +236,7 @@ public final class OwnCluster implements ClusterUnderTest {
     @Override
     public String restart(BrokerAddress victim) {
         NodeName node = NodeName.broker(victim.id());
-        if (!cluster.awaitEnd(node, END_TIMEOUT_MS)) {
-            throw new CommandFailure(
-                    "broker " + victim.id() + " still runs " + END_TIMEOUT_MS / 1_000 + " s after it was stopped");
-        }
+        nodes.awaitEnd(victim);
         failedDisks.mend();
         startNode(node);
         return "broker " + victim.id() + " (pid " + cluster.pidOf(node) + ")";

@@ -1,5 +1,8 @@
 package io.regent.cli.drill.system;
 
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+
 /**
  * What a drill can do to the nodes that it has started itself, and not to those of the user's cluster. Most methods return a
  * description for the timeline.
@@ -24,6 +27,15 @@ public interface OwnNodes {
 
     /** Fills a log directory of a broker. Only a restart of the broker empties it again. */
     String fillDisk(BrokerAddress broker);
+
+    /** Whether a broker's process exists. */
+    boolean runs(BrokerAddress broker);
+
+    /** Waits for the end of a killed broker, and cuts off unflushed data of its logs as a power cut can. */
+    String cutUnflushedTails(BrokerAddress broker);
+
+    /** Waits for the end of a killed broker, and passes on the values in its log of a partition, if it has one. */
+    void readValues(BrokerAddress broker, TopicPartition partition, Consumer<byte[]> values);
 
     /** Prepares to end a ZooKeeper session, as ZooKeeper does when it hears nothing of its client for too long. */
     Runnable expiryOf(long session);

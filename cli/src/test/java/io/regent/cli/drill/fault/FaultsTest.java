@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +65,36 @@ class FaultsTest {
         @Override
         public void pause() {
             events.add("pause");
+        }
+
+        @Override
+        public void sleep(long ms) {
+            events.add("sleep " + ms);
+        }
+
+        @Override
+        public void damageLogs(List<BrokerAddress> down, Runnable damage) {
+            damage.run();
+        }
+
+        @Override
+        public void startSupervised(BrokerAddress broker) {
+            events.add("supervise " + broker.id());
+        }
+
+        @Override
+        public boolean runs(BrokerAddress broker) {
+            return true;
+        }
+
+        @Override
+        public String cutUnflushedTails(BrokerAddress broker) {
+            return "damage " + broker.id();
+        }
+
+        @Override
+        public void readValues(BrokerAddress broker, TopicPartition partition, Consumer<byte[]> values) {
+            throw new UnsupportedOperationException();
         }
 
         @Override
@@ -195,6 +227,20 @@ class FaultsTest {
 
         assertThat(fault.undo(scene)).isTrue();
         assertThat(String.join("; ", scene.events)).isEqualTo(undone);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 0, 1, kill 2; damage 2; supervise 2; await 2",
+        "2, 0, 2, kill 3; kill 2; damage 3; damage 2; supervise 3; supervise 2; await 3; await 2",
+        "2, 500, 1, kill 3; sleep 500; kill 2; damage 2; supervise 3; supervise 2; await 3; await 2",
+    })
+    void aPowerCutHitsTheVictimLastAndStartsAllBrokersAtOnce(int victims, int staggerMs, int damaged, String events) {
+        Fault fault = new PowerCut(victims, staggerMs, damaged);
+        fault.strike(scene);
+
+        assertThat(fault.undo(scene)).isTrue();
+        assertThat(String.join("; ", scene.events)).isEqualTo(events);
     }
 
     @Test

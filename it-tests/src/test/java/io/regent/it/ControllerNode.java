@@ -26,8 +26,11 @@ final class ControllerNode implements AutoCloseable {
     private final Path properties;
     private Process process;
 
-    /** @param directory for its files, which are kept */
-    ControllerNode(ItCluster cluster, Path directory) throws IOException {
+    /**
+     * @param directory for its files, which are kept
+     * @param moreSettings lines of its properties file
+     */
+    ControllerNode(ItCluster cluster, Path directory, String... moreSettings) throws IOException {
         this.cluster = cluster;
         this.directory = directory;
         this.properties = Files.writeString(
@@ -44,7 +47,8 @@ final class ControllerNode implements AutoCloseable {
                         "offsets.topic.replication.factor="
                                 + cluster.local().brokers().size(),
                         "regent.node.roles=controller",
-                        "regent.controller.preferred=true"));
+                        "regent.controller.preferred=true",
+                        String.join("\n", moreSettings)));
     }
 
     /** Starts it, and waits until it is the active controller. */

@@ -13,6 +13,7 @@ import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.ProcessState;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.Signal;
+import io.regent.cli.node.StoredLogs;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
@@ -23,8 +24,10 @@ import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +37,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -342,7 +346,7 @@ final class ItCluster implements AutoCloseable {
         }
     }
 
-    private BrokerProbe probe(NodeName broker) throws IOException {
+    BrokerProbe probe(NodeName broker) throws IOException {
         return BrokerProbe.connect("127.0.0.1", cluster.portOf(broker), ANSWER_TIMEOUT_MS);
     }
 
@@ -392,6 +396,53 @@ final class ItCluster implements AutoCloseable {
 
     void startBroker(int broker) {
         cluster.start(NodeName.broker(broker));
+    }
+
+    /** Starts brokers, again whenever one exits, and waits until they serve. Kafka's exit while their old session exists. */
+    void startSupervised(Integer... brokers) {
+        await("brokers " + List.of(brokers) + " serve")
+                .atMost(TIMEOUT.multipliedBy(2))
+                .pollInSameThread()
+                .until(() -> {
+                    List<NodeName> nodes =
+                            Stream.of(brokers).map(NodeName::broker).toList();
+                    nodes.stream()
+                            .filter(node -> !cluster.stateOf(node).alive())
+                            .forEach(cluster::start);
+                    new Readiness(cluster, 0).awaitBrokers(nodes);
+                    return true;
+                });
+    }
+
+    /** Cuts off unflushed data of a killed broker, as a power cut can. */
+    void cutUnflushedTails(int broker) {
+        assertThat(new StoredLogs(cluster.files().logDir(NodeName.broker(broker), 1)).cutUnflushedTails())
+                .as("bytes that broker " + broker + " lost")
+                .isPositive();
+    }
+
+    /** Adds lines to a broker's properties file, for its next start. */
+    void configure(int broker, String... lines) throws IOException {
+        Files.writeString(
+                cluster.files().properties(NodeName.broker(broker)),
+                "\n" + String.join("\n", lines) + "\n",
+                StandardOpenOption.APPEND);
+    }
+
+    /** The ids of all brokers, that of the active controller first. */
+    List<Integer> controllerFirst() {
+        int controller = controller().brokerId();
+        return cluster.brokers().stream()
+                .map(NodeName::brokerId)
+                .sorted(Comparator.comparing(id -> id != controller))
+                .toList();
+    }
+
+    /** Waits until the state in ZooKeeper of a topic's partition 0 fulfils a condition, and returns it. */
+    PartitionState awaitState(String what, String topic, Predicate<PartitionState> expected) {
+        try (ZooKeeperView view = zooKeeper()) {
+            return await(what).until(() -> statesOf(view, topic).getFirst(), expected);
+        }
     }
 
     void awaitServing(Integer... brokers) {

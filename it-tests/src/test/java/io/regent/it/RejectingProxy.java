@@ -1,5 +1,6 @@
 package io.regent.it;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,19 +10,23 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * A TCP proxy that can reject connections like a firewall: it closes the existing ones and refuses new ones, while the server
- * behind it runs.
+ * behind it runs. It can also stall, like a network that drops packets: connections stay open, and nothing passes.
  *
  * <p>Any thread. Its own threads end with {@link #close}.
  */
 final class RejectingProxy implements AutoCloseable {
 
+    private static final int BUFFER_BYTES = 16_384;
+
     private final int port = TestPorts.next();
     private final int target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private ServerSocket listening;
+    private volatile CountDownLatch stall = new CountDownLatch(0);
 
     /** @param target the port of the server, on this machine */
     RejectingProxy(int target) throws IOException {
@@ -49,6 +54,16 @@ final class RejectingProxy implements AutoCloseable {
             socket.close();
         }
         sockets.clear();
+    }
+
+    /** Forwards nothing until {@link #resume}. */
+    void stall() {
+        stall = new CountDownLatch(1);
+    }
+
+    /** Forwards again, first what was sent meanwhile. */
+    void resume() {
+        stall.countDown();
     }
 
     private void serve(ServerSocket from) {
@@ -89,7 +104,11 @@ final class RejectingProxy implements AutoCloseable {
         try (from;
                 to;
                 InputStream in = from.getInputStream()) {
-            in.transferTo(to.getOutputStream());
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                Uninterruptibles.awaitUninterruptibly(stall);
+                to.getOutputStream().write(buffer, 0, length);
+            }
         } catch (IOException e) {
             // One side has closed the connection, so the other one is closed as well.
         }
@@ -103,6 +122,7 @@ final class RejectingProxy implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        resume();
         reject();
     }
 }

@@ -1,0 +1,125 @@
+package io.regent.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Apache Kafka's brokers under a Regent node with the role controller only keep what they keep under their own controller. */
+@Tag("long")
+class AcknowledgedRecordsOnKafkaIT {
+    @TempDir
+    private static Path directory;
+
+    @AutoClose
+    private static ItCluster cluster;
+
+    @AutoClose
+    private static ControllerNode controller;
+
+    /** Only the brokers' properties files say that two replicas have to be in sync. */
+    private final FailureSequences failures = new FailureSequences(cluster, Map.of());
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        cluster = ItCluster.startZooKeeperFor(
+                3,
+                Map.of("min.insync.replicas", "2", "auto.leader.rebalance.enable", "false"),
+                new MixedLauncher().kafka("kafka-3.9", 1, 2, 3));
+        cluster.restore();
+        // A single Regent node notices a pause by heartbeats only.
+        controller = new ControllerNode(
+                cluster,
+                directory,
+                "regent.failure.heartbeat.timeout.ms=2000",
+                "regent.leader.recovery.timeout.ms=5000");
+        controller.start();
+    }
+
+    @BeforeEach
+    void startBrokers() {
+        cluster.startSupervised(1, 2, 3);
+    }
+
+    @Test
+    void aLeaderThatIsBackAtOnceWithoutItsTailLosesNothing() throws Exception {
+        failures.leaderReturnsAtOnceWithoutItsTail().assertHealsWithoutLoss();
+    }
+
+    @Test
+    void deathsInQuickSuccessionLoseNothingThoughTheLastLosesItsTail() throws Exception {
+        failures.dieInTurnAndTheDamagedReturnsLast().assertHealsWithoutLoss();
+    }
+
+    @Test
+    void pausesInTurnCauseNoUncleanElection() throws Exception {
+        failures.replicasPauseInTurn().assertHealsWithoutLoss();
+    }
+
+    @Test
+    void anUncleanElectionOnRequestPicksTheLongestLog() throws Exception {
+        NumberedTopic topic = leaderlessWithLongerLogOnBroker3();
+        // A new client for each attempt: the first may still have the metadata from before the restarts.
+        await("an unclean election")
+                .atMost(ItCluster.TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> {
+                    try (Admin admin = cluster.admin()) {
+                        admin.electLeaders(ElectionType.UNCLEAN, Set.of(new TopicPartition(topic.name(), 0)))
+                                .all()
+                                .get();
+                        return true;
+                    }
+                });
+
+        assertLongestLogLeads(topic);
+    }
+
+    @Test
+    void anUncleanElectionByConfigurationPicksTheLongestLog() throws Exception {
+        NumberedTopic topic = leaderlessWithLongerLogOnBroker3();
+        AlterConfigOp allow =
+                new AlterConfigOp(new ConfigEntry("unclean.leader.election.enable", "true"), AlterConfigOp.OpType.SET);
+        try (Admin admin = cluster.admin()) {
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), List.of(allow)))
+                    .all()
+                    .get();
+        }
+
+        assertLongestLogLeads(topic);
+    }
+
+    /** Broker 1 is the ISR, with 300 records, and is gone. Broker 2 has 100, and broker 3 has 200. */
+    private static NumberedTopic leaderlessWithLongerLogOnBroker3() throws Exception {
+        NumberedTopic topic = new NumberedTopic(cluster, List.of(1, 2, 3), Map.of("min.insync.replicas", "1"));
+        for (int broker : List.of(2, 3, 1)) {
+            topic.write(100);
+            cluster.shutDown(broker);
+        }
+        cluster.startSupervised(2, 3);
+        cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
+        return topic;
+    }
+
+    private static void assertLongestLogLeads(NumberedTopic topic) {
+        assertThat(topic.awaitLeader()).isEqualTo(3);
+        cluster.awaitIsr(topic.name(), 2);
+        assertThat(topic.read()).hasSize(200);
+    }
+}

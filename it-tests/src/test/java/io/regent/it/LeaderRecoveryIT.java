@@ -1,0 +1,104 @@
+package io.regent.it;
+
+import static io.regent.it.FailureSequences.RECORDS;
+import static io.regent.it.FailureSequences.TWO_IN_SYNC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which replica leads after the last members of an ISR have failed, and that one does without an operator. */
+@Tag("long")
+class LeaderRecoveryIT {
+    private static final String RECOVERY_TIMEOUT = "regent.leader.recovery.timeout.ms";
+
+    /** Longer than any wait of a test, so that no leader comes from the timeout. */
+    private static final Map<String, String> PATIENT = Map.of(RECOVERY_TIMEOUT, "600000");
+
+    @Test
+    void aRegentControllerBesideKafkasBrokersThatIsBackAtOnceWithoutItsTailLosesNothing() throws Exception {
+        try (MixedCluster cluster = MixedCluster.startWithController(
+                1, 3, new MixedLauncher().kafka("kafka-3.9", 2, 3), Map.of("zookeeper.session.timeout.ms", "18000"))) {
+            new FailureSequences(cluster.nodes(), TWO_IN_SYNC)
+                    .leaderReturnsAtOnceWithoutItsTail()
+                    .assertHealsWithoutLoss();
+        }
+    }
+
+    @Test
+    void theDamagedBrokerDoesNotLeadThoughItReturnsFirst() throws Exception {
+        try (ItCluster cluster = ItCluster.start(3, PATIENT)) {
+            List<Integer> brokers = cluster.controllerFirst();
+            NumberedTopic topic = new FailureSequences(cluster, TWO_IN_SYNC).dieInTurn(brokers);
+            cluster.startSupervised(brokers.getFirst());
+            cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
+            cluster.restore();
+
+            topic.assertHealsWithoutLoss();
+        }
+    }
+
+    @Test
+    void aWholeReplicaLeadsAfterABoundedWaitIfTheDamagedBrokerNeverReturns() throws Exception {
+        try (ItCluster cluster = ItCluster.start(3, Map.of(RECOVERY_TIMEOUT, "3000"))) {
+            List<Integer> brokers = cluster.controllerFirst();
+            NumberedTopic topic = new FailureSequences(cluster, TWO_IN_SYNC).dieInTurn(brokers);
+            cluster.startSupervised(brokers.get(1), brokers.get(2));
+
+            cluster.awaitIsr(topic.name(), 2);
+            topic.write(1);
+            topic.assertNothingLost();
+        }
+    }
+
+    @ParameterizedTest(name = "with a change of controller: {0}")
+    @ValueSource(booleans = {false, true})
+    void anEligibleReplicaThatStoppedCleanlyLeadsAfterTheLastIsrMemberIsGone(boolean controllerChanges)
+            throws Exception {
+        try (ItCluster cluster = ItCluster.start(4, PATIENT)) {
+            List<Integer> brokers = cluster.controllerFirst();
+            int last = brokers.get(controllerChanges ? 0 : 1);
+            int behind = brokers.get(2);
+            int eligible = brokers.get(3);
+            NumberedTopic topic = new NumberedTopic(cluster, List.of(last, behind, eligible), TWO_IN_SYNC);
+            cluster.shutDown(behind);
+            topic.write(RECORDS);
+            cluster.shutDown(eligible);
+            topic.awaitIsrSize(1);
+            cluster.kill(last);
+            cluster.startSupervised(behind);
+            cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
+            cluster.startSupervised(eligible);
+
+            assertThat(topic.awaitLeader()).isEqualTo(eligible);
+            cluster.awaitIsr(topic.name(), 2);
+            topic.write(1);
+            topic.assertNothingLost();
+        }
+    }
+
+    @ParameterizedTest(name = "{0} brokers")
+    @ValueSource(ints = {1, 3})
+    void aWholeClusterComesBackByItselfAfterAPowerCut(int size) throws Exception {
+        try (ItCluster cluster = ItCluster.start(size, PATIENT)) {
+            List<Integer> brokers = cluster.controllerFirst();
+            NumberedTopic topic = new NumberedTopic(cluster, brokers, size == 1 ? Map.of() : TWO_IN_SYNC);
+            topic.write(RECORDS);
+            brokers.forEach(cluster::kill);
+            brokers.forEach(cluster::cutUnflushedTails);
+            cluster.restore();
+
+            cluster.awaitIsr(topic.name(), size);
+            topic.write(1);
+            assertThat(topic.read())
+                    .hasSizeBetween(RECORDS / 3, RECORDS)
+                    .isSorted()
+                    .startsWith(0)
+                    .endsWith(RECORDS);
+        }
+    }
+}

@@ -73,6 +73,17 @@ class MetadataCacheTest {
     }
 
     @Test
+    void aTopicWithAnotherIdReplacesAllPartitionsOfTheFormerOne() {
+        update(twoBrokers(), state("orders", 0, 1, 1), state("orders", 1, 1, 1));
+        ids.put("orders", Uuid.randomUuid());
+        update(twoBrokers(), state("orders", 0, 2, 2));
+
+        assertThat(cache.current().topic("orders").orElseThrow().partitionCount())
+                .isEqualTo(1);
+        assertThat(cache.current().partitionCount()).isEqualTo(1);
+    }
+
+    @Test
     void anUpdateAddsToWhatIsKnown() {
         update(twoBrokers(), state("orders", 0, 1, 1, 2), state("orders", 1, 2, 2, 1));
         update(twoBrokers(), state("bills", 0, 2, 2, 1));

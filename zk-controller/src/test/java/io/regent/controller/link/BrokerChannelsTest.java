@@ -24,6 +24,8 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.TopicImage;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -385,6 +387,57 @@ class BrokerChannelsTest {
         awaitEvent(LinkEvent.AllAnswered.class);
         answered.countDown();
         assertThat(broker.all(LeaderAndIsrRequest.class)).isNotEmpty();
+    }
+
+    /** After an orderly close the kernel would still deliver what is unsent. */
+    @Test
+    void aConnectionIsClosedWithAReset() {
+        link.setLiveBrokers(TERM, List.of(registration));
+        await().until(() -> link.isConnected(1));
+        link.setLiveBrokers(TERM, List.of());
+        await().until(() -> broker.resets.get() == 1);
+    }
+
+    private BrokerRegistration named(int id, String host) {
+        List<Endpoint> at = List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", host, broker.port()));
+        return new BrokerRegistration(id, EPOCH, at, Optional.empty(), -1, Map.of(), 0, 5);
+    }
+
+    private void openWith(HostResolver.LookUp lookUp) {
+        link.close();
+        link = new BrokerChannels(
+                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()), new HostResolver(lookUp));
+        link.start(events::add);
+    }
+
+    @Test
+    void slowNamesOfOtherBrokersDelayNoRequest() {
+        CountDownLatch nameServer = new CountDownLatch(1);
+        CountDownLatch lookUps = new CountDownLatch(3);
+        openWith(host -> {
+            lookUps.countDown();
+            awaitQuietly(nameServer);
+            throw new UnknownHostException(host);
+        });
+        link.setLiveBrokers(TERM, List.of(registration, named(2, "two"), named(3, "three"), named(4, "four")));
+        await().until(() -> lookUps.getCount() == 0);
+        announce(PartitionSet.of(A0), PartitionSet.EMPTY);
+        awaitEvent(LinkEvent.AllAnswered.class);
+        nameServer.countDown();
+    }
+
+    @Test
+    void anotherBrokerBehindAStaleNameIsSentNothing() {
+        openWith(host -> InetAddress.getLoopbackAddress());
+        broker.id = 2;
+        link.setLiveBrokers(TERM, List.of(named(1, "one")));
+        announce(PartitionSet.of(A0), PartitionSet.EMPTY);
+        await().until(() -> broker.connections.get() > 1);
+        assertThat(broker.requests).isEmpty();
+
+        broker.id = 1;
+        awaitEvent(LinkEvent.AllAnswered.class);
+        assertThat(broker.all(LeaderAndIsrRequest.class)).hasSize(1);
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.LeaderAndIsrResponseData;
 import org.apache.kafka.common.message.LeaderAndIsrResponseData.LeaderAndIsrPartitionError;
 import org.apache.kafka.common.message.LeaderAndIsrResponseData.LeaderAndIsrTopicError;
@@ -31,6 +33,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.LeaderAndIsrResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -55,11 +59,19 @@ public final class FakeBroker implements AutoCloseable {
     /** How often it hangs up on that first. */
     final AtomicInteger unansweredMetadataRequests = new AtomicInteger();
 
+    /** If set, it serves DescribeConfigs, and refuses that for any other broker id. */
+    volatile Integer id;
+
     volatile short highestLeaderAndIsr = ApiKeys.LEADER_AND_ISR.latestVersion();
     volatile short highestApiVersions = ApiKeys.API_VERSIONS.latestVersion();
 
     private final ServerSocket listening;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+
+    /** How many connections were reset by the controller, or closed with this broker. */
+    final AtomicInteger resets = new AtomicInteger();
+
+    final AtomicInteger connections = new AtomicInteger();
 
     public FakeBroker() throws IOException {
         listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -84,6 +96,7 @@ public final class FakeBroker implements AutoCloseable {
             while (true) {
                 Socket socket = listening.accept();
                 sockets.add(socket);
+                connections.incrementAndGet();
                 Thread.ofPlatform().daemon().name("fake-broker-connection").start(() -> serve(socket));
             }
         } catch (IOException e) {
@@ -109,6 +122,15 @@ public final class FakeBroker implements AutoCloseable {
                     version = version > highestApiVersions ? 0 : version;
                 } else if (request instanceof MetadataRequest) {
                     response = unansweredMetadataRequests.getAndDecrement() > 0 ? null : metadata();
+                } else if (request instanceof DescribeConfigsRequest describe) {
+                    boolean isOwn = describe.data()
+                            .resources()
+                            .getFirst()
+                            .resourceName()
+                            .equals(id.toString());
+                    response = isOwn
+                            ? new DescribeConfigsResponse(new DescribeConfigsResponseData())
+                            : describe.getErrorResponse(Errors.INVALID_REQUEST.exception());
                 } else {
                     requests.add(request);
                     response = answers.apply(request);
@@ -118,8 +140,10 @@ public final class FakeBroker implements AutoCloseable {
                 }
                 write(out, header, response, version);
             }
+        } catch (SocketException e) {
+            resets.incrementAndGet();
         } catch (IOException e) {
-            // The controller hung up, or the broker was closed.
+            // The controller closed the connection in the orderly way.
         }
     }
 
@@ -139,6 +163,9 @@ public final class FakeBroker implements AutoCloseable {
                     .add(new ApiVersion()
                             .setApiKey(ApiKeys.METADATA.id)
                             .setMaxVersion(ApiKeys.METADATA.latestVersion()));
+        }
+        if (id != null) {
+            data.apiKeys().add(ApiVersionsResponse.toApiVersion(ApiKeys.DESCRIBE_CONFIGS));
         }
         if (asked > highestApiVersions) {
             data.setErrorCode(Errors.UNSUPPORTED_VERSION.code());

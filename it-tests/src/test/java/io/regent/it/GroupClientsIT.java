@@ -132,7 +132,10 @@ class GroupClientsIT {
         write();
         cluster.signal(broker, Signal.STOP);
         try {
-            cluster.awaitUnregistered(broker);
+            cluster.awaitState(
+                    "broker " + broker + " has left the ISR",
+                    OFFSETS,
+                    state -> !state.isr().contains(broker));
         } finally {
             cluster.signal(broker, Signal.CONT);
         }

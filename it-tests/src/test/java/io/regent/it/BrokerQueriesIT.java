@@ -1,0 +1,215 @@
+package io.regent.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.controller.BrokerQuery;
+import io.regent.controller.Event;
+import io.regent.controller.Term;
+import io.regent.controller.detect.HostResolver;
+import io.regent.controller.link.BrokerChannels;
+import io.regent.controller.link.LinkSettings;
+import io.regent.controller.loop.LinkEvent;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
+import io.regent.metadata.LogEnd;
+import io.regent.metadata.PartitionId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntUnaryOperator;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The controller's queries to brokers of Apache Kafka 3.9, Apache Kafka 3.0 and Regent. */
+@Tag("long")
+class BrokerQueriesIT {
+
+    private static final int CONTROLLER = 1;
+    private static final int KAFKA = 2;
+    private static final int OLD_KAFKA = 3;
+    private static final int REGENT = 4;
+    /** The other replica of every partition. */
+    private static final int PARTNER = 5;
+
+    /** Each has the partition of its position in every topic. */
+    private static final List<Integer> QUERIED = List.of(KAFKA, OLD_KAFKA, REGENT);
+
+    private static final String WRITTEN = "written";
+    private static final String EMPTY = "empty";
+    private static final String EMPTIED = "emptied";
+    private static final String MIN_ISR = "min.insync.replicas";
+    private static final Term TERM = new Term(99, 1, 1);
+    private static final long BROKER_EPOCH = 1;
+
+    @AutoClose
+    private static MixedCluster mixed;
+
+    private static ItCluster cluster;
+
+    private final List<Event> answers = new CopyOnWriteArrayList<>();
+
+    /** Announces nothing, so the brokers take it for a client. */
+    @AutoClose
+    private final BrokerChannels link = new BrokerChannels(
+            new LinkSettings(TERM.controllerId(), "PLAINTEXT", 30_000, 1 << 20, Optional.empty()), HostResolver.SYSTEM);
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        MixedLauncher launcher = new MixedLauncher().kafka("kafka-3.9", KAFKA).kafka("kafka-3.0", OLD_KAFKA);
+        mixed = MixedCluster.startWithController(
+                CONTROLLER, PARTNER, launcher, Map.of(MIN_ISR, "2", "controlled.shutdown.retry.backoff.ms", "100"));
+        cluster = mixed.nodes();
+    }
+
+    @Test
+    void brokersTellTheirStaticMinIsrDespiteADynamicOne() throws Exception {
+        try (Admin admin = cluster.admin()) {
+            AlterConfigOp one = new AlterConfigOp(new ConfigEntry(MIN_ISR, "1"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(one)))
+                    .all()
+                    .get();
+        }
+        connect();
+        for (int broker : QUERIED) {
+            cluster.awaitConfig(
+                    ConfigResource.Type.BROKER,
+                    Integer.toString(broker),
+                    config -> config.get(MIN_ISR).value().equals("1"));
+            link.query(TERM, new BrokerQuery.Settings(broker, BROKER_EPOCH));
+            await().atMost(ItCluster.TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(answers).contains(new Event.SettingsAnswered(broker, BROKER_EPOCH, 2)));
+        }
+    }
+
+    @Test
+    void leadersFollowersAndRestartedReplicasWithoutALeaderTellWhereTheirLogsEnd() throws Exception {
+        for (String topic : List.of(WRITTEN, EMPTY, EMPTIED)) {
+            cluster.create(ItCluster.placed(topic, replicas(true)).configs(Map.of(MIN_ISR, "1")));
+        }
+        write(WRITTEN, 10);
+        moveLeaders(WRITTEN, false);
+        write(WRITTEN, 5);
+        Map<Integer, Integer> writtenIn = leaderEpochs(WRITTEN);
+        // The queried brokers note an epoch in which they write nothing.
+        moveLeaders(WRITTEN, true);
+        moveLeaders(EMPTIED, false);
+        write(EMPTIED, 7);
+        Map<Integer, Integer> emptiedIn = leaderEpochs(EMPTIED);
+        deleteRecords(EMPTIED, 7);
+        connect();
+        awaitLogEnds(writtenIn, emptiedIn::get);
+
+        QUERIED.forEach(cluster::shutDown);
+        cluster.shutDown(PARTNER);
+        QUERIED.forEach(cluster::startBroker);
+        cluster.awaitServing(KAFKA, OLD_KAFKA, REGENT);
+        cluster.awaitMetadata(
+                "no leaders",
+                WRITTEN,
+                partitions -> partitions.size() == QUERIED.size()
+                        && partitions.stream().allMatch(partition -> partition.leaderId.isEmpty()));
+
+        // A log that is opened forgets the epochs without records.
+        awaitLogEnds(writtenIn, number -> -1);
+        cluster.startBroker(PARTNER);
+        cluster.awaitServing(PARTNER);
+    }
+
+    private void awaitLogEnds(Map<Integer, Integer> writtenIn, IntUnaryOperator emptiedIn) {
+        answers.clear();
+        Map<PartitionId, LogEnd> expected = new HashMap<>();
+        for (int number = 0; number < QUERIED.size(); number++) {
+            Map<PartitionId, LogEnd> ends = Map.of(
+                    new PartitionId(WRITTEN, number), new LogEnd(writtenIn.get(number), 15),
+                    new PartitionId(EMPTY, number), new LogEnd(-1, 0),
+                    new PartitionId(EMPTIED, number), new LogEnd(emptiedIn.applyAsInt(number), 7));
+            expected.putAll(ends);
+            SortedMap<PartitionId, Integer> atMost = new TreeMap<>();
+            ends.keySet().forEach(partition -> atMost.put(partition, 100));
+            link.query(TERM, new BrokerQuery.LogEnds(QUERIED.get(number), BROKER_EPOCH, 1, atMost));
+        }
+        await().atMost(ItCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(logEnds()).isEqualTo(expected));
+    }
+
+    private Map<PartitionId, LogEnd> logEnds() {
+        Map<PartitionId, LogEnd> ends = new HashMap<>();
+        answers.forEach(answer -> ends.putAll(((Event.LogEndsAnswered) answer).ends()));
+        return ends;
+    }
+
+    /** By name, so that each broker also has to confirm its id. */
+    private void connect() {
+        link.start(event -> {
+            if (event instanceof LinkEvent.Answered answered) {
+                answers.add(answered.answer());
+            }
+        });
+        link.setLiveBrokers(
+                TERM, QUERIED.stream().map(BrokerQueriesIT::registration).toList());
+    }
+
+    private static BrokerRegistration registration(int broker) {
+        Endpoint at = new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", mixed.portOf(broker));
+        return new BrokerRegistration(broker, BROKER_EPOCH, List.of(at), Optional.empty(), -1, Map.of(), 0, 5);
+    }
+
+    private static List<List<Integer>> replicas(boolean queriedLead) {
+        return QUERIED.stream()
+                .map(broker -> queriedLead ? List.of(broker, PARTNER) : List.of(PARTNER, broker))
+                .toList();
+    }
+
+    private static void moveLeaders(String topic, boolean toQueried) throws Exception {
+        cluster.reassign(topic, replicas(toQueried));
+        cluster.awaitReassigned(topic, replicas(toQueried));
+        cluster.electPreferredLeaders(topic);
+        cluster.awaitIsr(topic, 2);
+    }
+
+    private static Map<Integer, Integer> leaderEpochs(String topic) {
+        Map<Integer, Integer> epochs = new HashMap<>();
+        cluster.awaitMetadata("the partner leads", topic, partitions -> {
+            partitions.forEach(each -> epochs.merge(each.partition(), each.leaderEpoch.orElseThrow(), Math::max));
+            return partitions.stream().allMatch(each -> each.leaderId.equals(Optional.of(PARTNER)));
+        });
+        return epochs;
+    }
+
+    private static void write(String topic, int records) throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "all");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < records * QUERIED.size(); i++) {
+                producer.send(new ProducerRecord<>(topic, i % QUERIED.size(), "key", "value"))
+                        .get();
+            }
+        }
+    }
+
+    private static void deleteRecords(String topic, long before) throws Exception {
+        Map<TopicPartition, RecordsToDelete> all = new HashMap<>();
+        for (int number = 0; number < QUERIED.size(); number++) {
+            all.put(new TopicPartition(topic, number), RecordsToDelete.beforeOffset(before));
+        }
+        try (Admin admin = cluster.admin()) {
+            admin.deleteRecords(all).all().get();
+        }
+    }
+}

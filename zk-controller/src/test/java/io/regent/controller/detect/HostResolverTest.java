@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,8 +40,11 @@ class HostResolverTest {
     }
 
     private Future<InetSocketAddress> resolve(String host) throws Exception {
-        return loop.submit(() -> resolver.getResolver(loop).resolve(InetSocketAddress.createUnresolved(host, 9092)))
+        AtomicReference<Future<InetSocketAddress>> address = new AtomicReference<>();
+        loop.submit(() ->
+                        address.set(resolver.getResolver(loop).resolve(InetSocketAddress.createUnresolved(host, 9092))))
                 .get(PATIENT_S, TimeUnit.SECONDS);
+        return address.get();
     }
 
     @Test
@@ -50,6 +54,8 @@ class HostResolverTest {
         assertThat(resolve("quick").get(PATIENT_S, TimeUnit.SECONDS))
                 .isEqualTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9092));
         assertThat(slow.isDone()).isFalse();
+        slowNameServer.countDown();
+        assertThat(slow.await(PATIENT_S, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

@@ -375,6 +375,11 @@ public final class BrokerConfig extends AbstractConfig {
         return failureDetectionByConnection() ? getLong(RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG) : 0;
     }
 
+    /** Whether a silent broker loses its leaders even if it may continue to acknowledge writes. */
+    public boolean unsafeFailoverEnable() {
+        return getBoolean(RegentConfigs.UNSAFE_FAILOVER_ENABLE_CONFIG);
+    }
+
     /** Where to serve HTTP to those who look at the broker, not resolved; empty if nowhere. */
     public Optional<InetSocketAddress> adminListener() {
         return RegentConfigs.adminListener(getString(RegentConfigs.ADMIN_LISTENER_CONFIG));

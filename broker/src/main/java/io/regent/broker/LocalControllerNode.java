@@ -99,7 +99,8 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
                 !config.hasBrokerRole(),
                 rule,
                 config.autoLeaderRebalanceEnable(),
-                TimeUnit.SECONDS.toMillis(config.leaderImbalanceCheckIntervalSeconds()));
+                TimeUnit.SECONDS.toMillis(config.leaderImbalanceCheckIntervalSeconds()),
+                config.unsafeFailoverEnable());
         LinkSettings link = new LinkSettings(
                 self.id(),
                 interBroker.value(),

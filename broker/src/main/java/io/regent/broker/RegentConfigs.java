@@ -34,6 +34,11 @@ public final class RegentConfigs {
                     + "at least two, say so. 0 turns this off: then only the end of its ZooKeeper session shows that a host or a "
                     + "network has failed.";
 
+    public static final String UNSAFE_FAILOVER_ENABLE_CONFIG = "regent.failure.unsafe.failover.enable";
+    private static final String UNSAFE_FAILOVER_ENABLE_DOC =
+            "Whether the controller moves the leaders of a silent Apache Kafka broker whose host accepts no connections, before its "
+                    + "ZooKeeper session ends. If clients still reach that broker, the records that it acknowledges with acks=1 are lost.";
+
     /** Shorter timeouts would be exceeded by ordinary pauses of a garbage collector or a busy machine. */
     static final long MIN_ANSWER_TIMEOUT_MS = 500;
 
@@ -83,6 +88,12 @@ public final class RegentConfigs {
                                 RegentConfigs::checkAnswerTimeout, () -> "0, or at least " + MIN_ANSWER_TIMEOUT_MS),
                         ConfigDef.Importance.MEDIUM,
                         SILENCE_TIMEOUT_MS_DOC)
+                .define(
+                        UNSAFE_FAILOVER_ENABLE_CONFIG,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        UNSAFE_FAILOVER_ENABLE_DOC)
                 .define(
                         CONTROLLER_PREFERRED_CONFIG,
                         ConfigDef.Type.BOOLEAN,

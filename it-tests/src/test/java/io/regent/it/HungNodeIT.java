@@ -54,17 +54,12 @@ class HungNodeIT {
                             .atMost(NOTICED_WITHIN)
                             .ignoreExceptions()
                             .until(() -> view.controller().epoch() > before.epoch()
-                                    && !view.brokers().contains(hung)
                                     && view.leaderOf(TOPIC, 0) != hung
                                     && view.leaderOf(TOPIC, 0) != ActiveController.NO_BROKER);
                 } finally {
                     cluster.signal(hung, Signal.CONT);
                 }
 
-                Awaitility.await("the resumed node is registered")
-                        .atMost(ItCluster.TIMEOUT)
-                        .ignoreExceptions()
-                        .until(() -> view.brokers().contains(hung));
                 cluster.awaitIsr(TOPIC, 3);
                 assertThat(cluster.actsAsController(hung)).isFalse();
                 assertThat(cluster.actsAsController(cluster.controller().brokerId()))

@@ -1,26 +1,41 @@
 package io.regent.metadata.znode;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The names of the znodes by which Regent's nodes report silent ones. They are ephemeral and empty; Kafka's nodes and tools ignore
- * them.
+ * The names of the znodes by which Regent's nodes report silent ones. They are ephemeral and empty, so that one listing reads them all;
+ * Kafka's nodes and tools ignore them.
  *
- * <p>{@code /regent/silence/3} says that node 3 is a witness, which reports silence. {@code /regent/silence/3-2-4711} says that it
- * gets no answers from node 2, whose registration has epoch 4711.
+ * <p>{@code /regent/silence/3} says that node 3 is a witness, which reports silence. {@code /regent/silence/v2-3-2-5h} is its report in
+ * format 2: it gets no responses from the nodes 2 and 5, and the host of 5 accepts connections.
+ *
+ * <p>Format 1 is only read. It has a znode for each silent node, with its broker epoch: {@code /regent/silence/3-2-4711}. A node that
+ * knows only that format ignores the newer reports and counts their witnesses, so it reaches fewer verdicts, never more.
  */
 public final class SilenceZnodes {
 
     public static final String PARENT = "/regent/silence";
 
-    private static final Pattern WITNESS = Pattern.compile("\\d{1,9}");
-    private static final Pattern SILENT = Pattern.compile("(\\d{1,9})-(\\d{1,9})-(\\d{1,18})");
+    private static final String FORMAT_2 = "v2";
+    private static final String HANGS = "h";
+    private static final Pattern NODE_ID = Pattern.compile("\\d{1,10}");
+    private static final Pattern FORMAT_1 = Pattern.compile("(\\d{1,9})-(\\d{1,9})-\\d{1,18}");
 
-    /** A node gets no answers from another one, whose registration has this broker epoch. */
-    public record Silence(int witness, int brokerId, long brokerEpoch) {}
+    /**
+     * What a witness reports in one znode.
+     *
+     * @param silent for each node that does not respond, whether its host accepts connections
+     */
+    public record Report(int witness, Map<Integer, Boolean> silent) {
+        public Report {
+            silent = Map.copyOf(silent);
+        }
+    }
 
     private SilenceZnodes() {}
 
@@ -28,23 +43,44 @@ public final class SilenceZnodes {
         return PARENT + "/" + witness;
     }
 
-    public static String path(Silence silence) {
-        return witnessPath(silence.witness()) + "-" + silence.brokerId() + "-" + silence.brokerEpoch();
+    public static String path(Report report) {
+        StringBuilder path = new StringBuilder(PARENT + "/" + FORMAT_2 + "-" + report.witness());
+        new TreeMap<>(report.silent())
+                .forEach((id, hangs) -> path.append('-').append(id).append(hangs ? HANGS : ""));
+        return path.toString();
     }
 
     /** The witness that a child's name stands for; empty if it stands for something else. */
     public static OptionalInt witness(String child) {
-        return WITNESS.matcher(child).matches() ? OptionalInt.of(Integer.parseInt(child)) : OptionalInt.empty();
+        return nodeId(child);
     }
 
-    /** The silence that a child's name reports; empty if it stands for something else. */
-    public static Optional<Silence> silence(String child) {
-        Matcher name = SILENT.matcher(child);
-        return name.matches()
-                ? Optional.of(new Silence(
-                        Integer.parseInt(name.group(1)),
-                        Integer.parseInt(name.group(2)),
-                        Long.parseLong(name.group(3))))
-                : Optional.empty();
+    /** The report that a child's name holds, in either format; empty if it stands for something else. */
+    public static Optional<Report> report(String child) {
+        Matcher old = FORMAT_1.matcher(child);
+        if (old.matches()) {
+            return Optional.of(
+                    new Report(Integer.parseInt(old.group(1)), Map.of(Integer.parseInt(old.group(2)), false)));
+        }
+        String[] parts = child.split("-", -1);
+        if (parts.length < 2 || !parts[0].equals(FORMAT_2) || nodeId(parts[1]).isEmpty()) {
+            return Optional.empty();
+        }
+        Map<Integer, Boolean> silent = new TreeMap<>();
+        for (int i = 2; i < parts.length; i++) {
+            boolean hangs = parts[i].endsWith(HANGS);
+            OptionalInt id = nodeId(hangs ? parts[i].substring(0, parts[i].length() - HANGS.length()) : parts[i]);
+            if (id.isEmpty()) {
+                return Optional.empty();
+            }
+            silent.put(id.getAsInt(), hangs);
+        }
+        return Optional.of(new Report(Integer.parseInt(parts[1]), silent));
+    }
+
+    private static OptionalInt nodeId(String text) {
+        return NODE_ID.matcher(text).matches() && Long.parseLong(text) <= Integer.MAX_VALUE
+                ? OptionalInt.of(Integer.parseInt(text))
+                : OptionalInt.empty();
     }
 }

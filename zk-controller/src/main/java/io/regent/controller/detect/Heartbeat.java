@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.regent.controller.loop.PeerWatch.ConnectionState;
 import io.regent.metadata.Endpoint;
 
 /**
@@ -34,6 +35,7 @@ final class Heartbeat {
     private final EventLoop loop;
     private final Endpoint endpoint;
     private final HeartbeatTimeouts timeouts;
+    private final HostResolver resolver;
     private final Listener listener;
 
     private HeartbeatState state = HeartbeatState.atStart(SocketPeerWatch.nowMs());
@@ -41,11 +43,15 @@ final class Heartbeat {
     private boolean presumedDead;
 
     private boolean silent;
+    /** Whether the peer's host has accepted a connection during this silence. It stays set when the host's backlog fills up. */
+    private boolean accepts;
+
     private Channel watched;
     private Channel second;
     private long secondTriedMs;
 
-    Heartbeat(EventLoop loop, Endpoint endpoint, HeartbeatTimeouts timeouts, Listener listener) {
+    Heartbeat(EventLoop loop, Endpoint endpoint, HeartbeatTimeouts timeouts, HostResolver resolver, Listener listener) {
+        this.resolver = resolver;
         this.loop = loop;
         this.endpoint = endpoint;
         this.timeouts = timeouts;
@@ -59,7 +65,8 @@ final class Heartbeat {
         }
         watched = made;
         HeartbeatFrame.onResponse(made.pipeline(), () -> answered(made));
-        if (presumedDead || state.waitingMs().isPresent()) {
+        if (presumedDead || silent || state.waitingMs().isPresent()) {
+            state = state.waiting(SocketPeerWatch.nowMs());
             sendRequest(made);
         }
         made.closeFuture().addListener(gone -> {
@@ -74,6 +81,12 @@ final class Heartbeat {
     void presumeDead() {
         presumedDead = true;
         closeSecond();
+    }
+
+    /** Takes over what is known about the peer's previous registration, until this one responds. */
+    void continueFrom(Heartbeat previous) {
+        silent = previous.silent;
+        accepts = previous.accepts;
     }
 
     /** Does what is due by now. Called regularly. */
@@ -107,6 +120,7 @@ final class Heartbeat {
             silent = true;
             listener.silent();
         }
+        accepts |= silent && state.acceptsInVain(nowMs, timeouts.silenceMs());
         if (timeouts.hangMs() > 0 && state.hangs(nowMs, timeouts.hangMs())) {
             presumedDead = true;
             listener.hangs(endpoint.host() + ":" + endpoint.port()
@@ -118,6 +132,21 @@ final class Heartbeat {
     /** Whether the peer is silent, or will be within a moment unless it answers. */
     boolean isMissing(long nowMs) {
         return silent || (timeouts.silenceMs() > 0 && state.isMissing(nowMs, timeouts.silenceMs()));
+    }
+
+    boolean accepts() {
+        return accepts;
+    }
+
+    /** The state of an open connection, by the responses on it. */
+    ConnectionState connectionState(long nowMs) {
+        if (timeouts.areOff()) {
+            return ConnectionState.CONNECTED;
+        }
+        if (silent || state.isOverdue(nowMs, timeouts.shortestMs())) {
+            return ConnectionState.FAILED;
+        }
+        return state.hasAnswered() ? ConnectionState.CONNECTED : ConnectionState.CONNECTING;
     }
 
     /** This process itself was paused, so all answers get the whole time again. */
@@ -133,6 +162,7 @@ final class Heartbeat {
     private void connectAgain(long timeoutMs) {
         ChannelFuture connecting = new Bootstrap()
                 .group(loop)
+                .resolver(resolver)
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, timeoutMs))
                 .handler(new ChannelInitializer<>() {
@@ -172,6 +202,7 @@ final class Heartbeat {
         if (presumedDead || silent) {
             presumedDead = false;
             silent = false;
+            accepts = false;
             listener.answersAgain();
         }
     }

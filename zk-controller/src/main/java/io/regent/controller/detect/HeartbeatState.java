@@ -21,6 +21,9 @@ record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waiting
     /** Each of the two heartbeats must be answered within this fraction of the timeout. */
     private static final int ANSWER_DIVISOR = 2;
 
+    /** A peer that has never responded may be starting, and has this many timeouts until it is silent. */
+    static final int TIMEOUTS_TO_START = 5;
+
     static HeartbeatState atStart(long nowMs) {
         return new HeartbeatState(false, nowMs, OptionalLong.empty(), OptionalLong.empty());
     }
@@ -57,7 +60,7 @@ record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waiting
         return since.isPresent() ? OptionalLong.of(nowMs) : since;
     }
 
-    /** The first one is due at once: until it is answered, the peer cannot become silent. */
+    /** The first one is due at once. */
     boolean isHeartbeatDue(long nowMs, long timeoutMs) {
         return waitingMs.isEmpty() && (!hasAnswered || nowMs - answeredMs >= timeoutMs / REST_DIVISOR);
     }
@@ -71,14 +74,26 @@ record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waiting
         return isMissing(waitingMs, nowMs, timeoutMs) && isMissing(acceptedMs, nowMs, timeoutMs / ANSWER_DIVISOR);
     }
 
-    /** Whether the peer, which has answered before, answers nothing any more, for whatever reason. */
+    /** Whether the peer does not respond, for whatever reason. */
     boolean isSilent(long nowMs, long timeoutMs) {
-        return hasAnswered && isMissing(waitingMs, nowMs, timeoutMs);
+        return hasAnswered
+                ? isMissing(waitingMs, nowMs, timeoutMs)
+                : nowMs - answeredMs >= TIMEOUTS_TO_START * timeoutMs;
     }
 
     /** Whether the peer may be about to become silent: one that vanished together with a silent one is. */
     boolean isMissing(long nowMs, long timeoutMs) {
-        return hasAnswered && isMissing(waitingMs, nowMs, timeoutMs - timeoutMs / REST_DIVISOR);
+        return isSilent(nowMs + timeoutMs / REST_DIVISOR, timeoutMs);
+    }
+
+    /** Whether a second connection was accepted, and so long ago that a peer that has just come back would have responded. */
+    boolean acceptsInVain(long nowMs, long timeoutMs) {
+        return isMissing(acceptedMs, nowMs, timeoutMs / REST_DIVISOR);
+    }
+
+    /** Whether a response has been missing for the whole timeout, also the first one. */
+    boolean isOverdue(long nowMs, long timeoutMs) {
+        return isMissing(waitingMs, nowMs, timeoutMs);
     }
 
     private static boolean isMissing(OptionalLong sinceMs, long nowMs, long timeoutMs) {

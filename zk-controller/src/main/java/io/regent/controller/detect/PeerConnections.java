@@ -43,6 +43,12 @@ final class PeerConnections {
      */
     private static final int MAX_SHORT_LIVED = 5;
 
+    /**
+     * A broker may register a moment before it listens. For this long a suspected peer with a new registration is tried at short
+     * intervals, since it is not live until it responds.
+     */
+    private static final long EAGER_MS = 10_000;
+
     /** Heartbeats need a listener without TLS and authentication. */
     private static final String PLAINTEXT = "PLAINTEXT";
 
@@ -59,15 +65,16 @@ final class PeerConnections {
         void reported(PeerWatch.Report sighting);
 
         /** The peer does not answer any more. */
-        void silent(PeerWatch.Silent silent);
+        void silent(int brokerId);
 
         /** The silent peer answers. */
-        void answersAgain(PeerWatch.Silent answering);
+        void answersAgain(int brokerId);
     }
 
     private final EventLoop loop;
     private final BrokerRegistration peer;
     private final Endpoint endpoint;
+    private final HostResolver resolver;
     private final Listener listener;
     private final Optional<Heartbeat> heartbeat;
     private final List<Channel> channels = new ArrayList<>();
@@ -82,17 +89,28 @@ final class PeerConnections {
     private boolean reportedHung;
     private boolean reportedSilent;
 
+    /** Whether an earlier registration was reported dead, and this one has not responded yet. */
+    private boolean inherited;
+
+    private long eagerUntilMs = Long.MIN_VALUE;
+    private boolean lastAttemptFailed;
     private boolean closed;
 
     /** @param timeouts of heartbeats, which are sent if {@link #tick} is called */
     PeerConnections(
-            EventLoop loop, BrokerRegistration peer, Endpoint endpoint, Listener listener, HeartbeatTimeouts timeouts) {
+            EventLoop loop,
+            BrokerRegistration peer,
+            Endpoint endpoint,
+            Listener listener,
+            HeartbeatTimeouts timeouts,
+            HostResolver resolver) {
+        this.resolver = resolver;
         this.loop = loop;
         this.peer = peer;
         this.endpoint = endpoint;
         this.listener = listener;
         this.heartbeat = endpoint.securityProtocol().equals(PLAINTEXT)
-                ? Optional.of(new Heartbeat(loop, endpoint, timeouts, new HeartbeatListener()))
+                ? Optional.of(new Heartbeat(loop, endpoint, timeouts, resolver, new HeartbeatListener()))
                 : Optional.empty();
     }
 
@@ -107,23 +125,51 @@ final class PeerConnections {
         @Override
         public void silent() {
             reportedSilent = true;
-            listener.silent(registration());
+            listener.silent(peer.id());
         }
 
         @Override
         public void answersAgain() {
             if (reportedSilent) {
                 reportedSilent = false;
-                listener.answersAgain(registration());
+                listener.answersAgain(peer.id());
             }
-            if (reportedDead || reportedHung) {
+            if (isDead()) {
                 reportAlive();
             }
         }
     }
 
-    private PeerWatch.Silent registration() {
-        return new PeerWatch.Silent(peer.id(), peer.epoch());
+    /** Takes over the verdicts on the peer's previous registration, until this one responds. Called before {@link #open}. */
+    void continueFrom(PeerConnections previous) {
+        inherited = previous.isDead();
+        if (inherited) {
+            heartbeat.ifPresent(Heartbeat::presumeDead);
+        }
+        if (heartbeat.isPresent() && previous.heartbeat.isPresent()) {
+            heartbeat.get().continueFrom(previous.heartbeat.get());
+            reportedSilent = previous.reportedSilent;
+        }
+        if (inherited || reportedSilent) {
+            eagerUntilMs = SocketPeerWatch.nowMs() + EAGER_MS;
+        }
+    }
+
+    /** Whether the peer was reported dead, and has not responded since. */
+    boolean isDead() {
+        return reportedDead || reportedHung || inherited;
+    }
+
+    /** What to report about the peer; empty unless it is silent. */
+    Optional<PeerWatch.Silent> silence() {
+        return heartbeat.filter(each -> reportedSilent).map(each -> new PeerWatch.Silent(peer.id(), each.accepts()));
+    }
+
+    PeerWatch.ConnectionState state(long nowMs) {
+        if (channels.isEmpty()) {
+            return lastAttemptFailed ? PeerWatch.ConnectionState.FAILED : PeerWatch.ConnectionState.CONNECTING;
+        }
+        return heartbeat.map(each -> each.connectionState(nowMs)).orElse(PeerWatch.ConnectionState.CONNECTED);
     }
 
     BrokerRegistration peer() {
@@ -145,6 +191,7 @@ final class PeerConnections {
         connecting = true;
         ChannelFuture attempt = new Bootstrap()
                 .group(loop)
+                .resolver(resolver)
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
@@ -172,6 +219,7 @@ final class PeerConnections {
 
     private void connected(Channel made) {
         channels.add(made);
+        lastAttemptFailed = false;
         evidence = evidence.connected();
         long sinceMs = SocketPeerWatch.nowMs();
         listener.connected(peer.id());
@@ -206,11 +254,12 @@ final class PeerConnections {
             return;
         }
         if (channels.isEmpty()) {
+            lastAttemptFailed = true;
             listener.connectFailed(peer.id());
         }
         evidence = failure == ConnectFailure.REFUSED ? evidence.refused() : evidence.unreachable();
         reportIfDead();
-        connectAfter(evidence.nextTryMs());
+        connectAfter(SocketPeerWatch.nowMs() < eagerUntilMs ? SocketEvidence.SECOND_TRY_MS : evidence.nextTryMs());
     }
 
     private void reportIfDead() {
@@ -229,15 +278,16 @@ final class PeerConnections {
     private void reportAlive() {
         reportedDead = false;
         reportedHung = false;
+        inherited = false;
         listener.reported(new PeerWatch.Revived(peer.id(), peer.epoch()));
     }
 
     /** For peers without heartbeats: a connection that stays open shows that the process is alive. */
     private void reportAliveIfItStaysOpen(Channel made) {
-        if (reportedDead) {
+        if (isDead()) {
             var unused = loop.schedule(
                     () -> {
-                        if (reportedDead && made.isActive()) {
+                        if (isDead() && made.isActive()) {
                             reportAlive();
                         }
                     },

@@ -38,6 +38,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private final int nodeId;
     private final String listenerName;
     private final HeartbeatTimeouts timeouts;
+    private final HostResolver resolver;
     private final EventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("peer-watch", true), NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
@@ -45,8 +46,10 @@ public final class SocketPeerWatch implements PeerWatch {
     private final Suspects suspects = new Suspects();
     private final Map<Integer, ConnectionState> contacts = new ConcurrentHashMap<>();
     private final DeathReportLimit limit = new DeathReportLimit();
-    private final Set<Silent> silent = new HashSet<>();
-    private Silence reportedSilence = new Silence(Set.of());
+    /** The peers whose silence is beyond the limit of reports. */
+    private final Set<Integer> unreported = new HashSet<>();
+
+    private Silence reportedSilence = Silence.NONE;
 
     private Consumer<Report> listener = sighting -> {};
 
@@ -55,6 +58,11 @@ public final class SocketPeerWatch implements PeerWatch {
      * @param listenerName the listener of the peers to connect to: the inter-broker one
      */
     public SocketPeerWatch(int nodeId, String listenerName, HeartbeatTimeouts timeouts) {
+        this(nodeId, listenerName, timeouts, HostResolver.SYSTEM);
+    }
+
+    SocketPeerWatch(int nodeId, String listenerName, HeartbeatTimeouts timeouts, HostResolver resolver) {
+        this.resolver = resolver;
         this.nodeId = nodeId;
         this.listenerName = listenerName;
         this.timeouts = timeouts;
@@ -82,6 +90,7 @@ public final class SocketPeerWatch implements PeerWatch {
                             peer.resumed(nowMs);
                         }
                         peer.tick(nowMs);
+                        publishState(peer.peer().id());
                     });
                     reportSilence(nowMs);
                 },
@@ -102,45 +111,56 @@ public final class SocketPeerWatch implements PeerWatch {
     }
 
     private void update(Map<Integer, BrokerRegistration> wanted) {
-        connections.values().removeIf(peer -> {
-            boolean gone = !peer.isFor(wanted.get(peer.peer().id()));
-            if (gone) {
-                peer.close();
-                silent.remove(new Silent(peer.peer().id(), peer.peer().epoch()));
-            }
-            return gone;
-        });
+        Map<Integer, PeerConnections> outdated = new HashMap<>(connections);
+        outdated.values().removeIf(peer -> peer.isFor(wanted.get(peer.peer().id())));
+        outdated.values().forEach(PeerConnections::close);
+        connections.keySet().removeAll(outdated.keySet());
         contacts.keySet().retainAll(wanted.keySet());
+        unreported.retainAll(wanted.keySet());
         for (BrokerRegistration peer : wanted.values()) {
-            Optional<Endpoint> endpoint = peer.endpoint(listenerName);
-            if (endpoint.isEmpty()) {
-                contacts.put(peer.id(), ConnectionState.FAILED);
-            } else if (!connections.containsKey(peer.id())) {
-                contacts.put(peer.id(), ConnectionState.CONNECTING);
-                PeerConnections added =
-                        new PeerConnections(loop, peer, endpoint.get(), new ConnectionListener(), timeouts);
-                connections.put(peer.id(), added);
-                added.open();
+            if (!connections.containsKey(peer.id())) {
+                connect(peer, Optional.ofNullable(outdated.get(peer.id())));
             }
         }
+    }
+
+    private void connect(BrokerRegistration peer, Optional<PeerConnections> previous) {
+        Optional<Endpoint> endpoint = peer.endpoint(listenerName);
+        if (endpoint.isEmpty()) {
+            contacts.put(peer.id(), ConnectionState.FAILED);
+            // No response can ever end the verdict, so the session decides.
+            previous.filter(PeerConnections::isDead)
+                    .ifPresent(dead -> listener.accept(new Revived(peer.id(), peer.epoch())));
+            return;
+        }
+        PeerConnections added =
+                new PeerConnections(loop, peer, endpoint.get(), new ConnectionListener(), timeouts, resolver);
+        previous.ifPresent(added::continueFrom);
+        connections.put(peer.id(), added);
+        publishState(peer.id());
+        added.open();
+    }
+
+    private void publishState(int brokerId) {
+        contacts.put(brokerId, connections.get(brokerId).state(nowMs()));
     }
 
     private final class ConnectionListener implements PeerConnections.Listener {
         @Override
         public void connected(int brokerId) {
-            contacts.put(brokerId, ConnectionState.CONNECTED);
+            publishState(brokerId);
             suspects.clear(brokerId);
         }
 
         @Override
         public void disconnected(int brokerId) {
-            contacts.put(brokerId, ConnectionState.CONNECTING);
+            publishState(brokerId);
             suspects.add(brokerId, nowMs());
         }
 
         @Override
         public void connectFailed(int brokerId) {
-            contacts.put(brokerId, ConnectionState.FAILED);
+            publishState(brokerId);
         }
 
         @Override
@@ -153,30 +173,35 @@ public final class SocketPeerWatch implements PeerWatch {
         }
 
         @Override
-        public void silent(Silent peer) {
-            if (limit.allows(peer.brokerId(), nowMs())) {
-                LOG.info("Broker {} has answered nothing for {} ms", peer.brokerId(), timeouts.silenceMs());
-                silent.add(peer);
+        public void silent(int brokerId) {
+            if (limit.allows(brokerId, nowMs())) {
+                LOG.info("Broker {} has answered nothing for {} ms", brokerId, timeouts.silenceMs());
+                unreported.remove(brokerId);
             } else {
-                LOG.warn(
-                        "Broker {} is silent again and again, which is not reported: its session decides",
-                        peer.brokerId());
+                LOG.warn("Broker {} is silent again and again, which is not reported: its session decides", brokerId);
+                unreported.add(brokerId);
             }
         }
 
         @Override
-        public void answersAgain(Silent peer) {
-            LOG.info("Broker {} answers again", peer.brokerId());
-            silent.remove(peer);
+        public void answersAgain(int brokerId) {
+            LOG.info("Broker {} answers again", brokerId);
             reportSilence(nowMs());
         }
     }
 
     private void reportSilence(long nowMs) {
-        long missing = connections.values().stream()
-                .filter(peer -> peer.isMissing(nowMs))
-                .count();
-        Silence now = Silence.of(silent, missing, connections.size());
+        Set<Silent> silent = new HashSet<>();
+        Set<Integer> missing = new HashSet<>();
+        Set<Integer> responding = new HashSet<>(Set.of(nodeId));
+        connections.forEach((id, peer) -> {
+            peer.silence().filter(node -> !unreported.contains(id)).ifPresent(silent::add);
+            // The host of a dead process was reached, so that peer is on neither side of a cut.
+            if (!peer.isDead()) {
+                (peer.isMissing(nowMs) ? missing : responding).add(id);
+            }
+        });
+        Silence now = reportedSilence.next(silent, missing, responding);
         if (!now.equals(reportedSilence)) {
             reportedSilence = now;
             listener.accept(now);

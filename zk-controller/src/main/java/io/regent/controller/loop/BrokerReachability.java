@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Judges whether this node can connect to enough registered brokers to be the controller. If it fails to reach more than half of
+ * Judges whether this node gets responses from enough registered brokers to be the controller. If it fails to reach more than half of
  * them, it lets other nodes run for controller first, since its own network or listener name may be at fault. Used by the loop
  * only.
  */
@@ -58,14 +58,14 @@ final class BrokerReachability {
                 .count();
     }
 
-    /** Whether at least half of the brokers are connected. Needed to take over from another controller. */
+    /** Whether at least half of the brokers respond. Needed to take over from another controller. */
     boolean reachesHalf() {
         return peers.knowsBrokers()
                 && 2 * count(PeerWatch.ConnectionState.CONNECTED)
                         >= peers.registered().size();
     }
 
-    /** Whether connecting to more than half of the brokers has failed. False while the attempts are in progress. */
+    /** Whether more than half of the brokers cannot be connected to, or do not respond. False while the attempts are in progress. */
     boolean missesMost() {
         return 2 * count(PeerWatch.ConnectionState.FAILED) > peers.registered().size();
     }

@@ -14,10 +14,16 @@ final class Candidate {
 
     private static final Logger LOG = LoggerFactory.getLogger(Candidate.class);
 
+    static final String REPORTED_SILENT = "most other nodes get no responses from it";
+
+    /** How long a silent node that has won an election may keep {@code /controller}. It limits the rate of elections. */
+    static final long SILENT_WINNER_MS = 1_000;
+
     private final NodeSettings settings;
     private final LoopPorts ports;
     private final CurrentPhase phase;
     private final Peers peers;
+    private final SilentNodes silentNodes;
     private final TermTimeline timeline;
     private final TermClock clock;
     private final Backoff backoff = new Backoff();
@@ -29,6 +35,9 @@ final class Candidate {
     /** Whether {@code /controller} does not exist. */
     private boolean vacant = true;
 
+    /** Whether this node has left out an election because the witnesses report it. */
+    private boolean abstained;
+
     private boolean reachabilityCheckPending;
     private boolean unreachabilityLogged;
 
@@ -37,6 +46,7 @@ final class Candidate {
             LoopPorts ports,
             CurrentPhase phase,
             Peers peers,
+            SilentNodes silentNodes,
             TermTimeline timeline,
             TermClock clock,
             BrokerReachability reachability) {
@@ -44,6 +54,7 @@ final class Candidate {
         this.ports = ports;
         this.phase = phase;
         this.peers = peers;
+        this.silentNodes = silentNodes;
         this.timeline = timeline;
         this.clock = clock;
         this.takeover = new PreferredTakeover(settings);
@@ -59,7 +70,7 @@ final class Candidate {
     void runForController() {
         if (settings.candidacy() == Candidacy.NEVER) {
             phase.enter(Phase.FOLLOWING);
-        } else if (reachability.missesMost()) {
+        } else if (reachability.missesMost() && !silentNodes.isThisNodeSuspected()) {
             runAfterOthers();
         } else {
             startElection(ports.store()::runForController);
@@ -83,7 +94,22 @@ final class Candidate {
         startElection(() -> ports.store().renewTerm(ended));
     }
 
+    /** The witnesses' verdict against this node has ended. */
+    void heardAgain() {
+        if (abstained && phase.is(Phase.FOLLOWING)) {
+            runForController();
+        } else {
+            takeOverIfPreferred();
+        }
+    }
+
     private void startElection(Runnable election) {
+        abstained = silentNodes.isThisNodeSuspected();
+        if (abstained) {
+            timeline.yieldsToOthers(REPORTED_SILENT);
+            phase.enter(Phase.FOLLOWING);
+            return;
+        }
         phase.enter(Phase.CANDIDATE);
         clock.runningForController();
         election.run();
@@ -118,8 +144,20 @@ final class Candidate {
             winner.ifPresent(id -> peers.deathOfController(id, epoch)
                     .filter(dead -> !reachability.missesMost())
                     .ifPresent(dead -> removeIfController(dead, epoch)));
+            replaceLaterIfSilent(epoch);
             takeOverIfPreferred();
         }
+    }
+
+    /** Winning an election is no response to the witnesses. Regent's nodes resign by themselves, but Apache Kafka's do not. */
+    private void replaceLaterIfSilent(int epoch) {
+        controllerId().ifPresent(id -> {
+            if (silentNodes.verdict(id).isPresent()) {
+                phase.after(
+                        SILENT_WINNER_MS,
+                        () -> silentNodes.verdict(id).ifPresent(dead -> replaceIfController(dead, epoch)));
+            }
+        });
     }
 
     void electionFailed(String reason) {
@@ -129,7 +167,10 @@ final class Candidate {
         }
     }
 
-    void controllerObserved(StoreEvent.ControllerObserved observed) {
+    /**
+     * @param epoch the highest controller epoch known
+     */
+    void controllerObserved(StoreEvent.ControllerObserved observed, int epoch) {
         boolean wasHeld = !vacant;
         OptionalInt before = owner;
         vacant = !observed.exists();
@@ -140,6 +181,7 @@ final class Candidate {
             }
             runForController();
         } else {
+            replaceLaterIfSilent(epoch);
             takeOverIfPreferred();
         }
     }
@@ -151,7 +193,10 @@ final class Candidate {
 
     /** A takeover that fails ends like any other election, after which this is checked again. */
     private void takeOverIfPreferred() {
-        if (!phase.is(Phase.FOLLOWING) || vacant || !takeover.shouldTakeOverFrom(owner)) {
+        if (!phase.is(Phase.FOLLOWING)
+                || vacant
+                || silentNodes.isThisNodeSuspected()
+                || !takeover.shouldTakeOverFrom(owner)) {
             return;
         }
         if (!reachability.reachesHalf()) {
@@ -184,12 +229,12 @@ final class Candidate {
     }
 
     /**
-     * Replaces the dead node if it is the controller. A node that never runs for controller only deletes {@code /controller}.
+     * Replaces the dead node if it is the controller. A node that may not run for controller only deletes {@code /controller}.
      *
      * @param epoch the highest controller epoch known
      */
     void replaceIfController(PeerWatch.Dead dead, int epoch) {
-        if (settings.candidacy() == Candidacy.NEVER) {
+        if (settings.candidacy() == Candidacy.NEVER || silentNodes.isThisNodeSuspected()) {
             removeIfController(dead, epoch);
         } else if (isFollowed(dead)) {
             timeline.deposes(dead);
@@ -207,7 +252,8 @@ final class Candidate {
         }
     }
 
-    private boolean isFollowed(PeerWatch.Dead dead) {
+    /** Whether that node is the controller, and this one is in no election. */
+    boolean isFollowed(PeerWatch.Dead dead) {
         return phase.is(Phase.FOLLOWING) && controllerId().equals(OptionalInt.of(dead.brokerId()));
     }
 }

@@ -5,14 +5,11 @@ import io.regent.controller.Event;
 import io.regent.controller.Term;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
-import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,6 +72,8 @@ public final class ControllerLoop {
 
     private final CompletableFuture<Integer> replacedByKRaft = new CompletableFuture<>();
 
+    private Consumer<Boolean> onSuspected = suspected -> {};
+
     private volatile LoopStatus status = LoopStatus.AT_START;
 
     /**
@@ -95,10 +94,11 @@ public final class ControllerLoop {
         this.clock = new TermClock(timeline, ports.timers(), metrics);
         this.phase = new CurrentPhase(ports.timers(), this::post);
         this.peers = new Peers(ports.peers());
-        this.deathReports = new DeathReports(ports, phase, peers, new DeathListener());
-        this.silentNodes = new SilentNodes(settings.nodeId(), ports, peers, deathReports);
+        DeathListener deaths = new DeathListener();
+        this.deathReports = new DeathReports(ports, phase, peers, deaths);
+        this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
         this.reachability = new BrokerReachability(settings.nodeId(), ports, peers);
-        this.candidate = new Candidate(settings, ports, phase, peers, timeline, clock, reachability);
+        this.candidate = new Candidate(settings, ports, phase, peers, silentNodes, timeline, clock, reachability);
         metrics.observe(this::status, inbox::size);
     }
 
@@ -107,7 +107,7 @@ public final class ControllerLoop {
      * runs on the loop's thread and must not block. Called before {@link #start}.
      */
     public void onSuspected(Consumer<Boolean> listener) {
-        silentNodes.onSuspected(listener);
+        onSuspected = listener;
     }
 
     /** Starts receiving events from the ports. Called once. */
@@ -303,7 +303,7 @@ public final class ControllerLoop {
             }
             case StoreEvent.EpochObserved observed -> epochObserved(observed.epoch());
             case StoreEvent.BrokersObserved observed -> {
-                peers.brokersObserved(observed.brokers());
+                peers.brokersObserved(observed);
                 silentNodes.registrationsChanged();
                 liveBrokersMayHaveChanged();
             }
@@ -336,8 +336,7 @@ public final class ControllerLoop {
     }
 
     /**
-     * Passes on the live brokers: the registered ones without those found dead. Also called when a death is revoked, so that the
-     * broker counts as live again.
+     * Passes on the live and the suspected brokers, after a change of the registrations or of a suspicion.
      */
     private void liveBrokersMayHaveChanged() {
         List<BrokerRegistration> live = peers.live();
@@ -345,20 +344,11 @@ public final class ControllerLoop {
             // A node that has just started may read the registrations only after it was elected.
             activeTerm.announceController(live);
         } else {
-            addToTerm(new Event.BrokersObserved(live, deadIds(peers.registered(), live)));
+            addToTerm(new Event.BrokersObserved(live, peers.suspected()));
         }
     }
 
-    /** The ids of the brokers that are registered but not live. */
-    private static Set<Integer> deadIds(
-            Collection<BrokerRegistration> registered, Collection<BrokerRegistration> live) {
-        return registered.stream()
-                .filter(broker -> !live.contains(broker))
-                .map(BrokerRegistration::id)
-                .collect(Collectors.toSet());
-    }
-
-    private final class DeathListener implements DeathReports.Listener {
+    private final class DeathListener implements DeathReports.Listener, SilentNodes.Listener {
         @Override
         public void died(PeerWatch.Dead dead) {
             clock.history().died(dead, ports.timers().nowMs());
@@ -367,20 +357,43 @@ public final class ControllerLoop {
         }
 
         @Override
-        public void revived(int brokerId, String reason) {
+        public void unreachable(PeerWatch.Dead dead) {
             if (activeTerm != null) {
+                timeline.keepsLeaders(activeTerm.term(), dead);
+            } else if (candidate.isFollowed(dead)) {
+                clock.history().died(dead, ports.timers().nowMs());
+                candidate.replaceIfController(dead, status.knownEpoch());
+            }
+        }
+
+        @Override
+        public void ownVerdictChanged(boolean suspected) {
+            onSuspected.accept(suspected);
+            if (suspected && activeTerm != null) {
+                resign(Candidate.REPORTED_SILENT);
+                candidate.runForController();
+            } else if (!suspected) {
+                candidate.heardAgain();
+            }
+        }
+
+        @Override
+        public void revived(int brokerId, String reason) {
+            if (activeTerm != null && !peers.isSuspected(brokerId)) {
                 timeline.countsAsAliveAgain(activeTerm.term(), brokerId, reason);
             }
             liveBrokersMayHaveChanged();
         }
     }
 
-    /** The controller deregisters a dead broker; any other node replaces the dead controller. */
+    /** The controller deregisters a dead broker, unless all nodes see the reports on it; any other node replaces the dead controller. */
     private void replace(PeerWatch.Dead dead) {
         if (activeTerm != null) {
             timeline.replacesLeaders(activeTerm.term(), dead);
-            ports.store().deregisterDeadBroker(activeTerm.term(), dead.brokerId(), dead.brokerEpoch());
-        } else {
+            if (dead.sign() != PeerWatch.Sign.SILENCE) {
+                ports.store().deregisterDeadBroker(activeTerm.term(), dead.brokerId(), dead.brokerEpoch());
+            }
+        } else if (peers.isOfLastRegistration(dead)) {
             candidate.replaceIfController(dead, status.knownEpoch());
         }
     }
@@ -394,6 +407,11 @@ public final class ControllerLoop {
     private void elected(Term term) {
         if (!phase.is(Phase.CANDIDATE)) {
             ports.store().resign(term);
+            return;
+        }
+        if (silentNodes.isThisNodeSuspected()) {
+            ports.store().resign(term);
+            candidate.runForController();
             return;
         }
         phase.enter(Phase.ELECTED);
@@ -413,11 +431,7 @@ public final class ControllerLoop {
         for (String unreadable : loaded.unreadable()) {
             LOG.error("[{}] {}; it is ignored until it is repaired", loaded.term(), unreadable);
         }
-        ClusterImage live = peers.withoutDead(loaded.image());
-        ClusterImage image = live.edit()
-                .setSuspected(deadIds(
-                        loaded.image().brokers().values(), live.brokers().values()))
-                .image();
+        ClusterImage image = peers.withSuspicions(loaded.image());
         clock.loaded(image);
         activeTerm.begin(abandoned.leaveAlone(loaded.term(), image), loaded.newIds(), producerIdFloor);
         if (settings.autoRebalance()) {
@@ -451,7 +465,7 @@ public final class ControllerLoop {
     }
 
     private void controllerObserved(StoreEvent.ControllerObserved observed) {
-        candidate.controllerObserved(observed);
+        candidate.controllerObserved(observed, status.knownEpoch());
         if (activeTerm != null && !observed.ours()) {
             resignAndRunAgain(observed.exists() ? "/controller is another's" : "/controller is gone");
         }

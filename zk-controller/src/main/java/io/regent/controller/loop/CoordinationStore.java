@@ -80,9 +80,6 @@ public interface CoordinationStore extends AutoCloseable {
      */
     void reportSilent(Set<PeerWatch.Silent> nodes);
 
-    /** The longest time that the ephemeral znodes of a dead process can remain. */
-    long sessionExpiryMs();
-
     /** Stops delivering events. */
     @Override
     void close();

@@ -4,11 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides which reports of dead processes the loop acts on, and for how long. Used by the loop only.
+ * Decides which reports of dead processes the loop acts on. Used by the loop only.
  *
- * <p>A process that dies closes all its connections, so a report is rejected while the controller's own connection to the broker
- * is open. A death is revoked when the registration outlasts the time in which ZooKeeper expires the session of a dead process, unless
- * the node is still silent to most others.
+ * <p>A process that dies closes all its connections, so a report is put off while the controller's own connection to the broker
+ * is open. It is checked again until that connection closes, the node responds, or it is gone.
  */
 final class DeathReports {
 
@@ -59,29 +58,18 @@ final class DeathReports {
         if (!dead.equals(unconfirmed.get(dead.brokerId()))) {
             return;
         }
+        if (!peers.isWatched(dead)) {
+            unconfirmed.remove(dead.brokerId());
+            return;
+        }
         long ageMs = ports.timers().nowMs() - reportedMs;
         if (dead.sign() != PeerWatch.Sign.CLOSED_CONNECTIONS || !ports.link().isConnected(dead.brokerId())) {
             unconfirmed.remove(dead.brokerId());
-            confirmed(dead);
-        } else if (ageMs < ports.store().sessionExpiryMs()) {
+            peers.died(dead);
+            listener.died(dead);
+        } else {
             phase.afterInAnyPhase(
                     ageMs < FREQUENT_CHECKS_MS ? RECHECK_MS : LATER_RECHECK_MS, () -> check(dead, reportedMs));
-        } else {
-            unconfirmed.remove(dead.brokerId());
         }
-    }
-
-    private void confirmed(PeerWatch.Dead dead) {
-        peers.died(dead, ports.timers().nowMs());
-        phase.afterInAnyPhase(ports.store().sessionExpiryMs(), this::revokeOutlasted);
-        listener.died(dead);
-    }
-
-    /** The registration of a dead process would be gone by now. */
-    private void revokeOutlasted() {
-        long expiryMs = ports.store().sessionExpiryMs();
-        peers.forgetDeathsReportedBy(ports.timers().nowMs() - expiryMs)
-                .forEach(dead -> listener.revived(
-                        dead.brokerId(), "it is registered still, " + expiryMs + " ms after it was found dead"));
     }
 }

@@ -14,6 +14,7 @@ import java.util.OptionalInt;
  * @param controller settings of the core
  * @param autoRebalance {@code auto.leader.rebalance.enable}
  * @param imbalanceCheckIntervalMs {@code leader.imbalance.check.interval.seconds}, in milliseconds
+ * @param unsafeFailover {@code regent.failure.unsafe.failover.enable}
  */
 public record NodeSettings(
         int nodeId,
@@ -21,10 +22,22 @@ public record NodeSettings(
         boolean controllerOnly,
         ControllerSettings controller,
         boolean autoRebalance,
-        long imbalanceCheckIntervalMs) {
+        long imbalanceCheckIntervalMs,
+        boolean unsafeFailover) {
 
     /** The delay between the election and the first preferred leader election, as in Kafka. */
     static final long FIRST_REBALANCE_MS = 5_000;
+
+    /** Settings without unsafe failover. */
+    public NodeSettings(
+            int nodeId,
+            Candidacy candidacy,
+            boolean controllerOnly,
+            ControllerSettings controller,
+            boolean autoRebalance,
+            long imbalanceCheckIntervalMs) {
+        this(nodeId, candidacy, controllerOnly, controller, autoRebalance, imbalanceCheckIntervalMs, false);
+    }
 
     Controller newController(Term term) {
         OptionalInt unregistered = controllerOnly ? OptionalInt.of(nodeId) : OptionalInt.empty();

@@ -2,8 +2,10 @@ package io.regent.controller.loop;
 
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Watches the processes of other nodes, to detect a death before the ZooKeeper session expires. Every call returns at once.
@@ -49,28 +51,47 @@ public interface PeerWatch extends AutoCloseable {
     /** A node that was reported dead is alive: its process had paused, or could not be reached. */
     record Revived(int brokerId, long brokerEpoch) implements Report {}
 
-    /** A node that has answered this one, and does not any more. */
-    record Silent(int brokerId, long brokerEpoch) {}
-
     /**
-     * Exactly these nodes are silent now. One such report proves nothing, since the fault may be here; see {@link SilentNodes}.
-     * If most nodes do not answer, this node's own network is at fault, and none is reported.
+     * A node that does not respond to this one.
+     *
+     * @param hangs whether its host has accepted a connection meanwhile, so that the process hangs and is not cut off
      */
+    record Silent(int brokerId, boolean hangs) {}
+
+    /** Exactly these nodes are reported silent now. One such report proves nothing, since the fault may be here. */
     record Silence(Set<Silent> nodes) implements Report {
+
+        public static final Silence NONE = new Silence(Set.of());
+
         public Silence {
             nodes = Set.copyOf(nodes);
         }
 
         /**
-         * What to report.
+         * What to report after this. A node on the smaller side of a cut adds no report, since its own network may have failed. It
+         * withdraws a report only when that node responds.
          *
-         * @param silent the silent nodes
-         * @param missing how many nodes do not answer, also those that are not silent yet. Nodes that vanish together become silent
+         * @param silent the nodes that are silent now
+         * @param missing the nodes that do not respond, also those that are not silent yet. Nodes that vanish together become silent
          *     one after another
-         * @param watched how many nodes are watched
+         * @param responding the other nodes, including this one
          */
-        public static Silence of(Set<Silent> silent, long missing, int watched) {
-            return new Silence(2 * missing > watched ? Set.of() : silent);
+        public Silence next(Set<Silent> silent, Set<Integer> missing, Set<Integer> responding) {
+            if (outnumbers(responding, missing)) {
+                return new Silence(silent);
+            }
+            Set<Integer> stillSilent = silent.stream().map(Silent::brokerId).collect(Collectors.toSet());
+            return new Silence(nodes.stream()
+                    .filter(node -> stillSilent.contains(node.brokerId()))
+                    .collect(Collectors.toSet()));
+        }
+
+        /** Of two equal halves only the one with the lowest id reports: both may be alive, and must not fence each other. */
+        private static boolean outnumbers(Set<Integer> side, Set<Integer> others) {
+            if (side.size() != others.size()) {
+                return side.size() > others.size();
+            }
+            return side.size() > 1 && Collections.min(side) < Collections.min(others);
         }
     }
 
@@ -79,7 +100,7 @@ public interface PeerWatch extends AutoCloseable {
 
     /**
      * Watches exactly these nodes. Include nodes reported dead, so that they can be reported alive. A node with a new broker epoch
-     * is watched from scratch.
+     * gets new connections, but stays dead or silent until it responds on them.
      */
     void watch(Collection<BrokerRegistration> peers);
 
@@ -90,11 +111,11 @@ public interface PeerWatch extends AutoCloseable {
 
     /** The state of this node's own connections to a peer. */
     enum ConnectionState {
-        /** Connected, or unknown. */
+        /** It responds to heartbeats, or is connected if it gets none. Also if nothing is known. */
         CONNECTED,
-        /** Connecting; the last attempt has not failed. */
+        /** Connecting, or waiting for the first response. */
         CONNECTING,
-        /** Not connected, and the last attempt failed. */
+        /** The last attempt to connect failed, or a response is overdue. */
         FAILED
     }
 

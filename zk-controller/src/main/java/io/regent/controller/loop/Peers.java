@@ -9,39 +9,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Knows which other nodes are registered, and which of them are dead although their registration still exists. Used by the loop
- * only.
+ * Knows which nodes have a ZooKeeper session, and which of them are suspected. Used by the loop only.
  *
- * <p>A death belongs to one broker epoch. It is forgotten when that registration is gone, when the process is reported alive, or
- * when the registration has outlasted the session of a dead process.
+ * <p>A suspicion belongs to a node, not to one of its registrations. It ends when the node responds, or when it is gone: it has neither
+ * a registration nor a mark.
  */
 final class Peers {
 
     private static final int NEVER = Integer.MAX_VALUE;
 
     private final PeerWatch watch;
-    private final Map<Integer, Death> deaths = new HashMap<>();
+    /** The last registration of each node that is not gone. */
+    private final Map<Integer, BrokerRegistration> watched = new TreeMap<>();
+    /** The broker epoch since which each of these nodes is watched without a break. */
+    private final Map<Integer, Long> firstEpochs = new HashMap<>();
+    /** What this node has found itself. */
+    private final Map<Integer, Death> deaths = new TreeMap<>();
+    /** The nodes that are suspected because the witnesses report them. */
+    private final Set<Integer> silent = new TreeSet<>();
+
     private boolean knowsBrokers;
     private List<BrokerRegistration> brokers = List.of();
+    private Set<Integer> deregistered = Set.of();
     private List<BrokerRegistration> controllerOnlyNodes = List.of();
 
     /**
-     * @param reportedMs when the death was reported
      * @param removedInEpoch the highest controller epoch known when {@code /controller} was taken from the node, or
      *     {@link #NEVER}
      */
-    private record Death(PeerWatch.Dead report, long reportedMs, int removedInEpoch) {}
+    private record Death(PeerWatch.Dead report, int removedInEpoch) {}
 
     Peers(PeerWatch watch) {
         this.watch = watch;
     }
 
-    void brokersObserved(List<BrokerRegistration> registered) {
-        brokers = registered;
+    void brokersObserved(StoreEvent.BrokersObserved observed) {
+        brokers = observed.brokers();
+        deregistered = observed.deregistered();
         knowsBrokers = true;
         observed();
     }
@@ -52,21 +61,15 @@ final class Peers {
     }
 
     private void observed() {
-        List<BrokerRegistration> all = nodes();
-        watch.watch(all);
-        deaths.keySet().retainAll(deadAmong(all));
-    }
-
-    private Set<Integer> deadAmong(Collection<BrokerRegistration> registered) {
-        return registered.stream()
-                .filter(this::isDead)
-                .map(BrokerRegistration::id)
-                .collect(Collectors.toSet());
-    }
-
-    private boolean isDead(BrokerRegistration broker) {
-        Death death = deaths.get(broker.id());
-        return death != null && death.report().brokerEpoch() == broker.epoch();
+        watched.keySet().retainAll(deregistered);
+        Stream.concat(brokers.stream(), controllerOnlyNodes.stream()).forEach(node -> {
+            watched.put(node.id(), node);
+            firstEpochs.putIfAbsent(node.id(), node.epoch());
+        });
+        firstEpochs.keySet().retainAll(watched.keySet());
+        deaths.keySet().retainAll(watched.keySet());
+        silent.retainAll(watched.keySet());
+        watch.watch(nodes());
     }
 
     /** Whether the registrations have been read. */
@@ -74,66 +77,112 @@ final class Peers {
         return knowsBrokers;
     }
 
-    /** All registered brokers, dead or alive. */
+    /** All registered brokers, suspected or not. */
     List<BrokerRegistration> registered() {
         return brokers;
     }
 
-    /** All registered nodes, dead or alive. */
+    /** The last registrations of all nodes that are not gone, in the order of their ids. */
     List<BrokerRegistration> nodes() {
-        return Stream.concat(brokers.stream(), controllerOnlyNodes.stream()).toList();
+        return List.copyOf(watched.values());
     }
 
-    /** The registered brokers without the dead ones. */
+    /** Whether the node was seen registered, and is not gone. */
+    boolean isWatched(int nodeId) {
+        return watched.containsKey(nodeId);
+    }
+
+    /** False for a late report about a node that has been gone since. The watch would never revoke that. */
+    boolean isWatched(PeerWatch.Dead dead) {
+        return dead.brokerEpoch() >= firstEpochs.getOrDefault(dead.brokerId(), Long.MAX_VALUE);
+    }
+
+    boolean isSuspected(int nodeId) {
+        return deaths.containsKey(nodeId) || silent.contains(nodeId);
+    }
+
+    /** The registered brokers without the suspected ones. */
     List<BrokerRegistration> live() {
-        return brokers.stream().filter(broker -> !isDead(broker)).toList();
+        return brokers.stream().filter(broker -> !isSuspected(broker.id())).toList();
     }
 
-    /** The image without the brokers that are dead. One that has registered again since stays. */
-    ClusterImage withoutDead(ClusterImage image) {
+    /** The brokers that are neither live nor gone. */
+    Set<Integer> suspected() {
+        return suspected(brokers);
+    }
+
+    private Set<Integer> suspected(Collection<BrokerRegistration> registered) {
+        Set<Integer> ids = new TreeSet<>(deregistered);
+        for (BrokerRegistration broker : registered) {
+            if (isSuspected(broker.id())) {
+                ids.add(broker.id());
+            } else {
+                ids.remove(broker.id());
+            }
+        }
+        return ids;
+    }
+
+    /** The image with the suspected brokers named as such, and not among the live ones. */
+    ClusterImage withSuspicions(ClusterImage image) {
+        Set<Integer> suspected = suspected(image.brokers().values());
         ImageEditor editor = image.edit();
-        deadAmong(image.brokers().values()).forEach(editor::removeBroker);
-        return editor.image();
+        suspected.stream().filter(image.brokers()::containsKey).forEach(editor::removeBroker);
+        return editor.setSuspected(suspected).image();
     }
 
-    void died(PeerWatch.Dead dead, long nowMs) {
-        deaths.put(dead.brokerId(), new Death(dead, nowMs, NEVER));
+    void died(PeerWatch.Dead dead) {
+        if (dead.sign() == PeerWatch.Sign.SILENCE) {
+            silent.add(dead.brokerId());
+        } else {
+            deaths.put(dead.brokerId(), new Death(dead, NEVER));
+        }
     }
 
+    /** The node has responded to this one. The witnesses may still report it. */
     void revived(PeerWatch.Revived revived) {
         deaths.computeIfPresent(
                 revived.brokerId(),
-                (id, death) -> death.report().brokerEpoch() == revived.brokerEpoch() ? null : death);
+                (id, death) -> death.report().brokerEpoch() <= revived.brokerEpoch() ? null : death);
     }
 
-    /** The nodes that are dead. */
+    /** The witnesses' verdict has ended. Returns whether the node was suspected for it. */
+    boolean silenceEnded(int nodeId) {
+        return silent.remove(nodeId);
+    }
+
+    boolean isSuspectedForSilence(int nodeId) {
+        return silent.contains(nodeId);
+    }
+
+    /** The deaths that this node has found itself, of nodes that have not registered again since. */
     List<PeerWatch.Dead> dead() {
-        return deaths.values().stream().map(Death::report).toList();
+        return deaths.values().stream()
+                .map(Death::report)
+                .filter(this::isOfLastRegistration)
+                .toList();
     }
 
-    /** Forgets the deaths reported at this time or before, and returns them. Silence has an end of its own. */
-    List<PeerWatch.Dead> forgetDeathsReportedBy(long ms) {
-        List<PeerWatch.Dead> old = deaths.values().stream()
-                .filter(death -> death.reportedMs() <= ms && death.report().sign() != PeerWatch.Sign.SILENCE)
-                .map(Death::report)
-                .toList();
-        old.forEach(dead -> deaths.remove(dead.brokerId()));
-        return old;
+    boolean isOfLastRegistration(PeerWatch.Dead dead) {
+        BrokerRegistration last = watched.get(dead.brokerId());
+        return last != null && last.epoch() == dead.brokerEpoch();
     }
 
     /** {@code /controller} is taken from the dead node, which ends its term in this epoch or an earlier one. */
     void controllerRemoved(PeerWatch.Dead dead, int epoch) {
-        deaths.computeIfPresent(dead.brokerId(), (id, death) -> new Death(death.report(), death.reportedMs(), epoch));
+        deaths.computeIfPresent(dead.brokerId(), (id, death) -> new Death(death.report(), epoch));
     }
 
     /**
-     * The death of the node that holds {@code /controller}, if it is dead. A node that was removed in an earlier epoch has won an
-     * election since, so it is alive, and its death is forgotten.
+     * The death of the node that holds {@code /controller}, if this node has found one. A node that has registered again, or has won an
+     * election since its removal, is running: one node alone does not take {@code /controller} from it.
      *
      * @param epoch the highest controller epoch known
      */
     Optional<PeerWatch.Dead> deathOfController(int nodeId, int epoch) {
-        deaths.computeIfPresent(nodeId, (id, death) -> death.removedInEpoch() < epoch ? null : death);
-        return Optional.ofNullable(deaths.get(nodeId)).map(Death::report);
+        return Optional.ofNullable(deaths.get(nodeId))
+                .filter(death -> death.removedInEpoch() >= epoch)
+                .map(Death::report)
+                .filter(this::isOfLastRegistration);
     }
 }

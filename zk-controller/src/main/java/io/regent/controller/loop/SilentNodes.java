@@ -1,40 +1,53 @@
 package io.regent.controller.loop;
 
 import io.regent.metadata.BrokerRegistration;
-import java.util.Comparator;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Decides together with the other nodes whether a silent node is dead. Used by the loop only.
+ * Decides together with the other nodes whether a node is silent. Used by the loop only.
  *
- * <p>Each node reports to ZooKeeper which nodes do not answer it. A node that is silent to most others is dead.
+ * <p>Each node reports to ZooKeeper which nodes do not respond to it. A node that is silent to most others is not the controller. It
+ * also loses its leaders, unless it might continue to acknowledge writes behind a cut.
  */
 final class SilentNodes {
 
-    private final int nodeId;
+    interface Listener {
+        /** The node is suspected from now on. */
+        void died(PeerWatch.Dead dead);
+
+        /** The node is silent and must not be the controller, but its session decides on its leaders. */
+        void unreachable(PeerWatch.Dead dead);
+
+        /** The node is not suspected for its silence any more. */
+        void revived(int brokerId, String reason);
+
+        /** The verdict against this node itself has begun or ended. */
+        void ownVerdictChanged(boolean suspected);
+    }
+
+    private final NodeSettings settings;
     private final LoopPorts ports;
     private final Peers peers;
-    private final DeathReports deaths;
+    private final Listener listener;
+    private final Map<Integer, Verdict> verdicts = new HashMap<>();
 
     private Set<PeerWatch.Silent> silentToThis = Set.of();
     private Set<PeerWatch.Silent> reported = Set.of();
-    private List<PeerWatch.Silent> dead = List.of();
+    private SilenceReports reports = SilenceReports.NONE;
+    private Set<Integer> witnessesAgainstThis = Set.of();
 
-    private boolean suspected;
-    private Consumer<Boolean> onSuspected = now -> {};
+    private record Verdict(PeerWatch.Dead dead, Set<Integer> witnesses) {}
 
-    SilentNodes(int nodeId, LoopPorts ports, Peers peers, DeathReports deaths) {
-        this.nodeId = nodeId;
+    SilentNodes(NodeSettings settings, LoopPorts ports, Peers peers, Listener listener) {
+        this.settings = settings;
         this.ports = ports;
         this.peers = peers;
-        this.deaths = deaths;
-    }
-
-    void onSuspected(Consumer<Boolean> listener) {
-        onSuspected = listener;
+        this.listener = listener;
     }
 
     /** Makes this node a witness, if it can be one. */
@@ -44,7 +57,7 @@ final class SilentNodes {
         }
     }
 
-    /** These nodes do not answer this one. */
+    /** These nodes do not respond to this one. */
     void silent(PeerWatch.Silence silence) {
         silentToThis = silence.nodes();
         report();
@@ -53,20 +66,14 @@ final class SilentNodes {
     /** The registrations of nodes have changed. */
     void registrationsChanged() {
         report();
-    }
-
-    private Set<PeerWatch.Silent> registered() {
-        return peers.nodes().stream().map(SilentNodes::registration).collect(Collectors.toSet());
-    }
-
-    private static PeerWatch.Silent registration(BrokerRegistration node) {
-        return new PeerWatch.Silent(node.id(), node.epoch());
+        verdicts.keySet().removeIf(id -> !peers.isWatched(id));
+        judgeOthers();
     }
 
     private void report() {
-        Set<PeerWatch.Silent> registered = registered();
-        Set<PeerWatch.Silent> now =
-                silentToThis.stream().filter(registered::contains).collect(Collectors.toSet());
+        Set<PeerWatch.Silent> now = silentToThis.stream()
+                .filter(node -> peers.isWatched(node.brokerId()))
+                .collect(Collectors.toSet());
         if (!now.equals(reported)) {
             reported = now;
             ports.store().reportSilent(now);
@@ -74,28 +81,60 @@ final class SilentNodes {
     }
 
     /** What all nodes report. */
-    void observed(SilenceReports reports) {
-        boolean suspectedNow = reports.reporters().keySet().stream()
-                .anyMatch(node -> node.brokerId() == nodeId && reports.isSilentToMost(node));
-        if (suspectedNow != suspected) {
-            suspected = suspectedNow;
-            onSuspected.accept(suspectedNow);
+    void observed(SilenceReports now) {
+        reports = now;
+        boolean wasSuspected = isThisNodeSuspected();
+        witnessesAgainstThis = reports.verdict(settings.nodeId(), witnessesAgainstThis);
+        if (isThisNodeSuspected() != wasSuspected) {
+            listener.ownVerdictChanged(!wasSuspected);
         }
-        Set<PeerWatch.Silent> registered = registered();
-        List<PeerWatch.Silent> before = dead;
-        dead = reports.reporters().keySet().stream()
-                .filter(node -> node.brokerId() != nodeId && registered.contains(node) && reports.isSilentToMost(node))
-                .sorted(Comparator.comparing(PeerWatch.Silent::brokerId))
-                .toList();
-        dead.stream()
-                .filter(node -> !before.contains(node))
-                .forEach(node -> deaths.died(new PeerWatch.Dead(
-                        node.brokerId(),
-                        node.brokerEpoch(),
-                        PeerWatch.Sign.SILENCE,
-                        "it answers none of the nodes " + reports.reportersOf(node))));
-        before.stream()
-                .filter(node -> !dead.contains(node) && registered.contains(node))
-                .forEach(node -> deaths.revived(new PeerWatch.Revived(node.brokerId(), node.brokerEpoch())));
+        judgeOthers();
+    }
+
+    boolean isThisNodeSuspected() {
+        return !witnessesAgainstThis.isEmpty();
+    }
+
+    /** The verdict against another node, if there is one. */
+    Optional<PeerWatch.Dead> verdict(int nodeId) {
+        return Optional.ofNullable(verdicts.get(nodeId)).map(Verdict::dead);
+    }
+
+    private void judgeOthers() {
+        peers.nodes().stream().filter(node -> node.id() != settings.nodeId()).forEach(this::judge);
+    }
+
+    private void judge(BrokerRegistration node) {
+        Verdict before = verdicts.remove(node.id());
+        Set<Integer> witnesses = reports.verdict(node.id(), before == null ? Set.of() : before.witnesses());
+        if (witnesses.isEmpty()) {
+            if (peers.silenceEnded(node.id())) {
+                listener.revived(node.id(), "the witnesses get responses from it");
+            }
+            return;
+        }
+        PeerWatch.Dead dead = new PeerWatch.Dead(
+                node.id(),
+                node.epoch(),
+                PeerWatch.Sign.SILENCE,
+                "it answers none of the nodes " + new TreeSet<>(witnesses));
+        verdicts.put(node.id(), new Verdict(dead, witnesses));
+        if (peers.isSuspectedForSilence(node.id())) {
+            return;
+        }
+        if (mayLoseLeaders(node)) {
+            peers.died(dead);
+            listener.died(dead);
+        } else if (before == null) {
+            listener.unreachable(dead);
+        }
+    }
+
+    /** A broker that hangs finds the request that ends its leadership when it resumes. One behind a cut never gets it. */
+    private boolean mayLoseLeaders(BrokerRegistration node) {
+        return node.fencesItself()
+                || settings.unsafeFailover()
+                || reports.hangsForMost(node.id())
+                || peers.registered().stream().noneMatch(broker -> broker.id() == node.id());
     }
 }

@@ -40,6 +40,15 @@ public final class TermTimeline {
         LOG.warn("[{}] elects new leaders for broker {}, which is dead: {}", term, dead.brokerId(), dead.evidence());
     }
 
+    void keepsLeaders(Term term, PeerWatch.Dead dead) {
+        LOG.warn(
+                "[{}] broker {} is silent: {}. It may be serving clients behind a cut, so it keeps its leaders until it is found to"
+                        + " hang or its ZooKeeper session ends",
+                term,
+                dead.brokerId(),
+                dead.evidence());
+    }
+
     void countsAsAliveAgain(Term term, int brokerId, String reason) {
         LOG.warn("[{}] counts broker {} as live again: {}", term, brokerId, reason);
     }

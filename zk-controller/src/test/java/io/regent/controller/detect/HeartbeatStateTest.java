@@ -60,9 +60,12 @@ class HeartbeatStateTest {
 
     /** A broker of Apache Kafka registers before it answers. */
     @Test
-    void aPeerThatHasNeverAnsweredIsNotSilent() {
-        assertThat(HeartbeatState.atStart(0).waiting(500).isSilent(1_000_000, TIMEOUT_MS))
-                .isFalse();
+    void aPeerThatHasNeverAnsweredGetsTimeToStart() {
+        HeartbeatState starting = HeartbeatState.atStart(0).waiting(500);
+        long startMs = HeartbeatState.TIMEOUTS_TO_START * TIMEOUT_MS;
+
+        assertThat(starting.isSilent(startMs - 1, TIMEOUT_MS)).isFalse();
+        assertThat(starting.isSilent(startMs, TIMEOUT_MS)).isTrue();
     }
 
     @Test

@@ -2,9 +2,11 @@ package io.regent.controller.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.controller.GivenBrokers;
+import io.regent.controller.loop.PeerWatch.ConnectionState;
 import io.regent.controller.loop.PeerWatch.Dead;
 import io.regent.controller.loop.PeerWatch.Report;
 import io.regent.controller.loop.PeerWatch.Revived;
@@ -81,6 +83,64 @@ class HeartbeatTest {
 
     private Report next() throws InterruptedException {
         return reports.poll(PATIENCE_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** On a busy machine the silence may be reported before the second connection counts. */
+    private void awaitHang() throws InterruptedException {
+        Report first = next();
+        boolean isEarly = new Silence(Set.of(new Silent(2, false))).equals(first);
+        assertThat(isEarly ? next() : first).isEqualTo(new Silence(Set.of(new Silent(2, true))));
+    }
+
+    /** Watches peer 2 under this epoch, and a peer without heartbeats, so that this node does not miss most others. */
+    private void watchBeside(ServerSocket healthy, long epoch) {
+        watch.watch(List.of(
+                peer("PLAINTEXT").withEpoch(epoch),
+                GivenBrokers.broker(3, 78, new Endpoint("INTERNAL", "SSL", "127.0.0.1", healthy.getLocalPort()))));
+    }
+
+    @Test
+    void silenceOutlastsANewRegistrationUntilThatResponds() throws Exception {
+        try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            watch = new SocketPeerWatch(1, "INTERNAL", new HeartbeatTimeouts(0, TIMEOUT_MS));
+            watch.start(reports::add);
+            watchBeside(healthy, 77);
+            respond(acceptHeartbeat());
+            awaitHang();
+
+            server.close();
+            listen();
+            watchBeside(healthy, 99);
+            Socket probed = acceptHeartbeat();
+            assertThat(reports.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS)).isNull();
+            respond(probed);
+            assertThat(next()).isEqualTo(Silence.NONE);
+        }
+    }
+
+    @Test
+    void aSilentPeerThatAcceptsNoConnectionsIsNotReportedToHang() throws Exception {
+        try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            watch = new SocketPeerWatch(1, "INTERNAL", new HeartbeatTimeouts(0, TIMEOUT_MS));
+            watch.start(reports::add);
+            watchBeside(healthy, 77);
+            Socket watched = acceptHeartbeat();
+            server.close();
+            respond(watched);
+
+            assertThat(next()).isEqualTo(new Silence(Set.of(new Silent(2, false))));
+            assertThat(reports.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS)).isNull();
+        }
+    }
+
+    @Test
+    void aPeerIsReachedOnlyWhileItResponds() throws Exception {
+        watch("PLAINTEXT", new HeartbeatTimeouts(0, PATIENT_TIMEOUT_MS / 2));
+        Socket watched = acceptHeartbeat();
+        assertThat(watch.connectionState(2)).isNotEqualTo(ConnectionState.CONNECTED);
+        respond(watched);
+        await().until(() -> watch.connectionState(2) == ConnectionState.CONNECTED);
+        await().until(() -> watch.connectionState(2) == ConnectionState.FAILED);
     }
 
     private Socket accept() throws IOException {
@@ -201,7 +261,7 @@ class HeartbeatTest {
                             3, 78, new Endpoint("INTERNAL", "SASL_PLAINTEXT", "127.0.0.1", healthy.getLocalPort()))));
             Socket watched = acceptHeartbeat();
             respond(watched);
-            assertThat(next()).isEqualTo(new Silence(Set.of(new Silent(2, 77))));
+            awaitHang();
 
             // This connection stays open, while the watch replaces its second one again and again.
             readHeartbeat(watched);

@@ -17,6 +17,8 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -193,6 +195,67 @@ class SocketPeerWatchTest {
             second.close();
         }
         assertThat(nextDeath().brokerEpoch()).isEqualTo(78);
+    }
+
+    /** Broker 2 dies, and its port is returned. */
+    private int kill() throws Exception {
+        watch.watch(List.of(broker(2, 77)));
+        Socket connection = server.accept();
+        server.close();
+        connection.close();
+        assertThat(next()).isInstanceOf(PeerWatch.Dead.class);
+        return server.getLocalPort();
+    }
+
+    @Test
+    void aDeadPeerThatRegistersAgainIsReportedAliveWhenItResponds() throws Exception {
+        int port = kill();
+        watch.watch(List.of(broker(2, 78)));
+        server = listener(port);
+        try (Socket probed = server.accept()) {
+            assertThat(probed.getInputStream().read()).as("a heartbeat").isNotNegative();
+            assertThat(reports).isEmpty();
+            probed.getOutputStream().write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0});
+            assertThat(next()).isEqualTo(new PeerWatch.Revived(2, 78));
+        }
+    }
+
+    @Test
+    void aDeadPeerThatRegistersAgainWithTlsIsReportedAlive() throws Exception {
+        server = listener(kill());
+        watch.watch(List.of(broker(2, 78, "SSL", server)));
+        assertThat(next()).isEqualTo(new PeerWatch.Revived(2, 78));
+    }
+
+    @Test
+    void aDeadPeerThatRegistersAgainWithoutTheWatchedListenerIsLeftToItsSession() throws Exception {
+        int port = kill();
+        watch.watch(List.of(GivenBrokers.broker(2, 78, new Endpoint("CLIENTS", "PLAINTEXT", "127.0.0.1", port))));
+        assertThat(next()).isEqualTo(new PeerWatch.Revived(2, 78));
+    }
+
+    @Test
+    void aSlowLookUpOfOnePeerDoesNotDelayTheWatchOfAnother() throws Exception {
+        CompletableFuture<InetAddress> slow = new CompletableFuture<>();
+        CountDownLatch asked = new CountDownLatch(1);
+        HostResolver resolver = new HostResolver(host -> {
+            asked.countDown();
+            return slow.join();
+        });
+        BrokerRegistration named =
+                GivenBrokers.broker(3, 78, new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", server.getLocalPort()));
+        try (SocketPeerWatch other = new SocketPeerWatch(1, "PLAINTEXT", HeartbeatTimeouts.NONE, resolver)) {
+            other.start(reports::add);
+            other.watch(List.of(named));
+            assertThat(asked.await(ACCEPT_TIMEOUT_MS, TimeUnit.MILLISECONDS)).isTrue();
+            other.watch(List.of(named, broker(2, 77)));
+            Socket connection = server.accept();
+            server.close();
+            connection.close();
+            assertThat(nextDeath().brokerId()).isEqualTo(2);
+        } finally {
+            slow.completeExceptionally(new IllegalStateException("the test is over"));
+        }
     }
 
     @Test

@@ -162,13 +162,12 @@ class DeadPeerTest extends PeerFixture {
     }
 
     @Test
-    void aDeathIsRevokedWhenTheRegistrationOutlastsTheSession() {
+    void noTimerEndsASuspicion() {
         becomeActive();
         die(3);
-        pass(FakeStore.SESSION_EXPIRY_MS - 1);
+        pass(120_000);
         assertThat(live()).containsExactly(1, 2);
-        pass(1);
-        assertThat(live()).containsExactly(1, 2, 3);
+        assertThat(suspected()).containsExactly(3);
     }
 
     @Test
@@ -194,38 +193,73 @@ class DeadPeerTest extends PeerFixture {
     }
 
     @Test
-    void aReportThatTheOpenConnectionContradictsIsDropped() {
+    void aReportThatTheOpenConnectionContradictsHoldsUntilTheNodeResponds() {
         becomeActive();
-        link.connected = Set.of(3);
+        link.connected = Set.of(2, 3);
+        die(2);
         die(3);
-        pass(FakeStore.SESSION_EXPIRY_MS + 1_000);
+        pass(120_000);
+        peers.revive(2, epochOf(2));
+        run();
         link.connected = Set.of();
-        pass(60_000);
-        assertThat(store.deregistered).isEmpty();
+        pass(1_000);
+        assertThat(store.deregistered).containsExactly(3);
+    }
+
+    private void deregister3() {
+        deliver(new StoreEvent.BrokersObserved(brokers(1, 2), Set.of(3)));
+    }
+
+    private void register3Again() {
+        deliver(new StoreEvent.BrokersObserved(List.of(broker(1, epochOf(1)), broker(2, epochOf(2)), broker(3, 500))));
     }
 
     @Test
-    void aSecondDeathLastsForItsOwnSessionTime() {
+    void aSuspicionOutlastsTheRegistrationUntilTheNextOneResponds() {
         becomeActive();
         die(3);
-        pass(FakeStore.SESSION_EXPIRY_MS / 2);
-        peers.revive(3, epochOf(3));
-        die(3);
-        pass(FakeStore.SESSION_EXPIRY_MS / 2);
-        assertThat(live()).containsExactly(1, 2);
+        deregister3();
+        assertThat(suspected()).containsExactly(3);
+        assertThat(peers.watched).contains(3);
+        register3Again();
+        assertThat(suspected()).containsExactly(3);
+
+        peers.revive(3, 500);
+        run();
+        assertThat(live()).containsExactly(1, 2, 3);
+        assertThat(suspected()).isEmpty();
     }
 
     @Test
-    void aRevokedDeathIsIgnoredInALaterTerm() {
+    void aBrokerThatIsGoneIsNotSuspectedAndALateReportDoesNotStrandIt() {
+        becomeActive();
+        die(3);
+        deliver(observed(1, 2));
+        assertThat(suspected()).isEmpty();
+        register3Again();
+        die(3);
+        assertThat(live()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aRestartedNodeThatWinsAnElectionBeforeItRespondsIsNotRemoved() {
         follow(2);
         die(3);
-        pass(60_000);
+        register3Again();
         deliver(new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
+        follow(3);
+        assertThat(store.removedControllers).isEmpty();
+    }
+
+    @Test
+    void aNewTermKnowsTheBrokersThatAreDeadOrDeregistered() {
+        follow(2);
+        deliver(new StoreEvent.BrokersObserved(brokers(1, 2, 3), Set.of(7)));
+        die(2);
         becomeActive();
-        assertThat(store.deregistered).isEmpty();
         assertThat(core.steps.getFirst())
                 .isInstanceOfSatisfying(
                         Event.ClusterLoaded.class,
-                        elected -> assertThat(elected.loaded().brokers()).containsOnlyKeys(1, 2, 3));
+                        elected -> assertThat(elected.loaded().suspected()).containsOnly(2, 7));
     }
 }

@@ -12,8 +12,6 @@ import java.util.function.Consumer;
 /** A store that only records the calls; the test delivers the outcomes. */
 final class FakeStore implements CoordinationStore {
 
-    static final long SESSION_EXPIRY_MS = 10_000;
-
     final List<Written> commits = new ArrayList<>();
     final List<Integer> expected = new ArrayList<>();
     final List<Term> resignations = new ArrayList<>();
@@ -96,11 +94,6 @@ final class FakeStore implements CoordinationStore {
     @Override
     public void deregisterDeadBroker(Term term, int brokerId, long brokerEpoch) {
         deregistered.add(brokerId);
-    }
-
-    @Override
-    public long sessionExpiryMs() {
-        return SESSION_EXPIRY_MS;
     }
 
     @Override

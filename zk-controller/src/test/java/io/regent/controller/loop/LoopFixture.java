@@ -16,8 +16,10 @@ abstract class LoopFixture {
     ControllerLoop loop;
 
     void start(int nodeId, Candidacy candidacy, boolean autoRebalance, Core.Factory cores) {
-        NodeSettings settings =
-                new NodeSettings(nodeId, candidacy, false, ControllerSettings.DEFAULTS, autoRebalance, 300_000);
+        start(new NodeSettings(nodeId, candidacy, false, ControllerSettings.DEFAULTS, autoRebalance, 300_000), cores);
+    }
+
+    void start(NodeSettings settings, Core.Factory cores) {
         loop = new ControllerLoop(settings, new LoopPorts(store, link, peers, timers), metrics, () -> {}, cores);
         loop.start();
     }

@@ -39,15 +39,20 @@ abstract class PeerFixture extends LoopFixture {
 
     /** The live brokers of the core's last event about them. */
     List<Integer> live() {
+        return lastObserved().brokers().stream().map(BrokerRegistration::id).toList();
+    }
+
+    /** The suspected brokers of that event. */
+    Set<Integer> suspected() {
+        return lastObserved().suspected();
+    }
+
+    private Event.BrokersObserved lastObserved() {
         return core.steps.reversed().stream()
                 .filter(Event.BrokersObserved.class::isInstance)
                 .map(Event.BrokersObserved.class::cast)
                 .findFirst()
-                .orElseThrow()
-                .brokers()
-                .stream()
-                .map(BrokerRegistration::id)
-                .toList();
+                .orElseThrow();
     }
 
     /** In small steps, since the loop sets its next timer only when it runs. */

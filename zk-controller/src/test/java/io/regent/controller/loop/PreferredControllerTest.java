@@ -50,6 +50,19 @@ class PreferredControllerTest extends LoopFixture {
     }
 
     @Test
+    void itDoesNotTakeOverWhileTheWitnessesReportIt() {
+        start(Candidacy.PREFERRED);
+        Set<Integer> witnesses = Set.of(1, 2, 3);
+        deliver(new StoreEvent.SilenceObserved(
+                SilenceReportsTest.reports(new PeerWatch.Silent(NODE, false), witnesses, witnesses)));
+        deliver(preferred(NODE), lostTo(1), heldBy(1));
+        assertThat(store.takenOverFrom).isEmpty();
+
+        deliver(new StoreEvent.SilenceObserved(SilenceReports.NONE));
+        assertThat(store.takenOverFrom).containsExactly(1);
+    }
+
+    @Test
     void itDoesNotTakeOverBeforeItsOwnPreferredZnodeIsObserved() {
         start(Candidacy.PREFERRED);
         deliver(lostTo(1), preferred(7));

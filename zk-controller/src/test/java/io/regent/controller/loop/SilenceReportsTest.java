@@ -2,16 +2,34 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class SilenceReportsTest {
 
-    private static final PeerWatch.Silent NODE_1 = new PeerWatch.Silent(1, 11);
+    /** Some of the witnesses report this node. */
+    static SilenceReports reports(PeerWatch.Silent node, Set<Integer> witnesses, Set<Integer> reporters) {
+        return new SilenceReports(witnesses.stream()
+                .collect(
+                        Collectors.toMap(Function.identity(), id -> reporters.contains(id) ? Set.of(node) : Set.of())));
+    }
+
+    private static Set<Integer> verdict(Set<Integer> witnesses, Set<Integer> reporters, Set<Integer> before) {
+        return reports(new PeerWatch.Silent(1, false), witnesses, reporters).verdict(1, before);
+    }
 
     private static boolean isSilent(Set<Integer> witnesses, Set<Integer> reporters) {
-        return new SilenceReports(witnesses, Map.of(NODE_1, reporters)).isSilentToMost(NODE_1);
+        return !verdict(witnesses, reporters, Set.of()).isEmpty();
+    }
+
+    @Test
+    void aVerdictOutlastsWitnessesThatComeAndGoButNotAWithdrawnReport() {
+        assertThat(verdict(Set.of(1, 2), Set.of(2), Set.of(2, 3))).containsExactly(2);
+        assertThat(verdict(Set.of(1, 2, 3, 4, 5), Set.of(2, 3), Set.of(2, 3))).containsOnly(2, 3);
+        assertThat(verdict(Set.of(1, 2, 3), Set.of(2), Set.of(2, 3))).isEmpty();
+        assertThat(verdict(Set.of(1), Set.of(), Set.of(2, 3))).isEmpty();
     }
 
     @Test

@@ -2,10 +2,13 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.ControllerSettings;
+import io.regent.controller.Event;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.RegistrationMark;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,13 +27,26 @@ class SilentNodeTest extends PeerFixture {
     }
 
     private PeerWatch.Silent registration(int node) {
-        return new PeerWatch.Silent(node, epochOf(node));
+        return new PeerWatch.Silent(node, true);
     }
 
     /** All five nodes are witnesses. */
     private void reported(int node, Integer... reporters) {
         deliver(new StoreEvent.SilenceObserved(
-                new SilenceReports(Set.of(1, 2, 3, 4, 5), Map.of(registration(node), Set.of(reporters)))));
+                SilenceReportsTest.reports(registration(node), Set.of(1, 2, 3, 4, 5), Set.of(reporters))));
+    }
+
+    /** The node's host accepts no connections from the other four. */
+    private void cutOff(int node) {
+        Set<Integer> all = Set.of(1, 2, 3, 4, 5);
+        deliver(new StoreEvent.SilenceObserved(
+                SilenceReportsTest.reports(new PeerWatch.Silent(node, false), all, all)));
+    }
+
+    private void registerRegentBroker3(long epoch) {
+        List<BrokerRegistration> all = new ArrayList<>(brokers(1, 2, 4, 5));
+        all.add(2, broker(3, epoch).withMark(new RegistrationMark(RegistrationMark.UNCLEAN)));
+        deliver(new StoreEvent.BrokersObserved(all));
     }
 
     @Test
@@ -45,10 +61,31 @@ class SilentNodeTest extends PeerFixture {
 
     /** Nodes that vanish together are found silent one after another. */
     @Test
-    void aNodeThatMissesMostOthersReportsNone() {
+    void aNodeThatMissesMostOthersAddsNoReportAndWithdrawsOnlyAfterAResponse() {
         Set<PeerWatch.Silent> first = Set.of(registration(3));
-        assertThat(PeerWatch.Silence.of(first, 2, 4).nodes()).isEqualTo(first);
-        assertThat(PeerWatch.Silence.of(first, 3, 4).nodes()).isEmpty();
+        PeerWatch.Silence before = PeerWatch.Silence.NONE.next(first, Set.of(3, 4), Set.of(1, 2, 5));
+        assertThat(before.nodes()).isEqualTo(first);
+        assertThat(PeerWatch.Silence.NONE
+                        .next(first, Set.of(3, 4, 5), Set.of(1, 2))
+                        .nodes())
+                .isEmpty();
+        assertThat(before.next(Set.of(registration(3), registration(4)), Set.of(3, 4, 5), Set.of(1, 2)))
+                .isEqualTo(before);
+        assertThat(before.next(Set.of(registration(4)), Set.of(2, 4, 5), Set.of(1, 3))
+                        .nodes())
+                .isEmpty();
+    }
+
+    @Test
+    void ofTwoEqualHalvesOnlyTheOneWithTheLowestIdReports() {
+        assertThat(PeerWatch.Silence.NONE
+                        .next(Set.of(registration(2), registration(3)), Set.of(2, 3), Set.of(1, 4))
+                        .nodes())
+                .hasSize(2);
+        assertThat(PeerWatch.Silence.NONE
+                        .next(Set.of(registration(1), registration(4)), Set.of(1, 4), Set.of(2, 3))
+                        .nodes())
+                .isEmpty();
     }
 
     @Test
@@ -63,7 +100,7 @@ class SilentNodeTest extends PeerFixture {
         becomeActive();
         silent(3);
         reported(3, 1, 2);
-        assertThat(store.deregistered).isEmpty();
+        assertThat(core.steps).noneMatch(Event.BrokersObserved.class::isInstance);
     }
 
     @Test
@@ -71,7 +108,9 @@ class SilentNodeTest extends PeerFixture {
         becomeActive();
         link.connected = Set.of(3);
         reported(3, 2, 4, 5);
-        assertThat(store.deregistered).containsExactly(3);
+        assertThat(live()).containsExactly(1, 2, 4, 5);
+        assertThat(suspected()).containsExactly(3);
+        assertThat(store.deregistered).isEmpty();
     }
 
     @Test
@@ -91,10 +130,10 @@ class SilentNodeTest extends PeerFixture {
 
     /** Its session may last, as it may still reach ZooKeeper. */
     @Test
-    void silenceOutlastsTheTimeAfterWhichOtherDeathsAreRevoked() {
+    void noTimerEndsSilence() {
         becomeActive();
         reported(3, 2, 4, 5);
-        pass(2 * FakeStore.SESSION_EXPIRY_MS);
+        pass(60_000);
         assertThat(live()).containsExactly(1, 2, 4, 5);
     }
 
@@ -111,10 +150,82 @@ class SilentNodeTest extends PeerFixture {
     }
 
     @Test
-    void reportsAboutThisNodeChangeNothingHere() {
+    void aSilentControllerResignsAndRunsAgainOnlyWhenItIsHeard() {
         becomeActive();
+        int elections = store.elections;
         reported(1, 2, 3, 4, 5);
-        assertThat(store.deregistered).isEmpty();
-        assertThat(store.resignations).isEmpty();
+        assertThat(store.resignations).containsExactly(TERM);
+        deliver(new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
+        pass(60_000);
+        assertThat(store.elections).isEqualTo(elections);
+
+        reported(1);
+        assertThat(store.elections).isEqualTo(elections + 1);
+    }
+
+    @Test
+    void aNodeThatIsReportedDuringItsElectionGivesTheTermUp() {
+        reported(1, 2, 3, 4, 5);
+        deliver(new StoreEvent.Elected(TERM));
+        assertThat(store.resignations).containsExactly(TERM);
+        assertThat(loop.status().active()).isFalse();
+    }
+
+    @Test
+    void winningAnElectionDoesNotEndSilence() {
+        deliver(new StoreEvent.EpochObserved(5), new StoreEvent.ElectionLost(OptionalInt.of(2)));
+        reported(2, 1, 3, 4);
+        deliver(new StoreEvent.EpochObserved(6), new StoreEvent.ElectionLost(OptionalInt.of(2)));
+        pass(Candidate.SILENT_WINNER_MS);
+        assertThat(store.replacedControllers).containsExactly(2, 2);
+    }
+
+    @Test
+    void aRegentBrokerBehindACutIsSuspectedAlsoUnderANewRegistration() {
+        becomeActive();
+        registerRegentBroker3(epochOf(3));
+        cutOff(3);
+        assertThat(suspected()).containsExactly(3);
+        registerRegentBroker3(500);
+        assertThat(suspected()).containsExactly(3);
+        reported(3);
+        assertThat(live()).containsExactly(1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void aKafkaBrokerBehindACutKeepsItsLeadersUntilMostFindThatItHangs() {
+        becomeActive();
+        cutOff(3);
+        deliver(observed(1, 2, 3, 4, 5));
+        assertThat(live()).contains(3);
+        reported(3, 2, 4, 5);
+        assertThat(suspected()).containsExactly(3);
+    }
+
+    @Test
+    void withUnsafeFailoverAKafkaBrokerBehindACutIsSuspected() {
+        start(
+                new NodeSettings(1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, true),
+                term -> core);
+        deliver(new StoreEvent.SessionStarted(), observed(1, 2, 3, 4, 5));
+        becomeActive();
+        cutOff(3);
+        assertThat(suspected()).containsExactly(3);
+    }
+
+    @Test
+    void aKafkaControllerBehindACutIsReplaced() {
+        deliver(new StoreEvent.ElectionLost(OptionalInt.of(2)));
+        cutOff(2);
+        assertThat(store.replacedControllers).containsExactly(2);
+    }
+
+    @Test
+    void aResponseToThisNodeAloneDoesNotEndTheWitnessesVerdict() {
+        becomeActive();
+        reported(3, 2, 4, 5);
+        peers.revive(3, epochOf(3));
+        run();
+        assertThat(suspected()).containsExactly(3);
     }
 }

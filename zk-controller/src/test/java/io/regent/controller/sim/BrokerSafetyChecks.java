@@ -42,8 +42,6 @@ final class BrokerSafetyChecks {
     private final Map<Leader, OldLeader> oldLeaders = new HashMap<>();
     /** When a failure detector last reported a broker epoch dead, in ms. */
     private final Map<Long, Long> deathReportsMs = new HashMap<>();
-    /** By broker epoch, which nodes got no answers from the broker, and when last, in ms. */
-    private final Map<Long, Map<Integer, Long>> silentMs = new HashMap<>();
     /** How often a leader retried at once, within one second. */
     private final Map<Leader, Retries> retriesAtOnce = new HashMap<>();
 
@@ -96,24 +94,12 @@ final class BrokerSafetyChecks {
         deathReportsMs.put(brokerEpoch, clock.nowMs());
     }
 
-    /** A node gets no answers from this broker epoch at this moment. */
-    void silent(int observer, long brokerEpoch) {
-        silentMs.computeIfAbsent(brokerEpoch, epoch -> new HashMap<>()).put(observer, clock.nowMs());
-    }
-
-    /** A node removes the registration of a live broker. Returns whether that is because it was silent. */
-    boolean deregistered(int broker, long brokerEpoch) {
-        boolean isReported = isRecent(deathReportsMs.getOrDefault(brokerEpoch, Long.MIN_VALUE / 2));
-        long observers = silentMs.getOrDefault(brokerEpoch, Map.of()).values().stream()
-                .filter(this::isRecent)
-                .count();
+    /** A node removes the registration of a live broker. Silence is no reason for that. */
+    void deregistered(int broker, long brokerEpoch) {
         check(
-                isReported || observers >= 2,
-                "live broker {} is deregistered although no recent report says that it is dead, and it was silent to {} "
-                        + "nodes only",
-                broker,
-                observers);
-        return !isReported;
+                isRecent(deathReportsMs.getOrDefault(brokerEpoch, Long.MIN_VALUE / 2)),
+                "live broker {} is deregistered although no recent report says that it is dead",
+                broker);
     }
 
     private boolean isRecent(long ms) {

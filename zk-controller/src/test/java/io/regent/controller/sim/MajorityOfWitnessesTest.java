@@ -38,7 +38,14 @@ class MajorityOfWitnessesTest {
 
         world.network().cut(broker, standbys.get(3));
         world.pass(SETTLE_MS);
-        assertThat(registration(broker)).isNotEqualTo(before);
+        assertThat(registration(broker)).isEmpty();
+        assertThat(world.activeController()
+                        .orElseThrow()
+                        .loop()
+                        .status()
+                        .image()
+                        .suspected())
+                .containsExactly(broker);
 
         standbys.forEach(other -> world.network().reconnect(broker, other));
         world.heal();

@@ -367,7 +367,7 @@ final class RandomEvents {
         SimNode suspected = oftenTheController();
         SimNode by = node();
         world.trace().add("node " + by.id() + " reports node " + suspected.id() + " dead");
-        by.suspect(suspected.id()).ifPresent(epoch -> world.heartbeats().wrong(by, suspected, epoch));
+        by.suspect(suspected.id());
     }
 
     /** Failure detectors repeatedly report the active controller dead, or report live brokers dead to it. */

@@ -21,6 +21,12 @@ import java.util.concurrent.CompletableFuture;
  */
 final class SimController {
 
+    /** How often a node that was reported dead is tried. */
+    private static final long PROBE_MS = 100;
+
+    /** The longest time for which the cause of a wrong report lasts. */
+    private static final int LONGEST_MISTAKE_MS = 3_000;
+
     private final SimWorld world;
     private final SimNode node;
     private final SimProcess process;
@@ -38,7 +44,10 @@ final class SimController {
         this.node = node;
         this.process = node.process();
         this.session = node.session();
-        this.peers = new SimPeers(other -> world.network().reaches(node, other), world.reportsSilence());
+        this.peers = new SimPeers(
+                other -> world.network().reaches(node, other)
+                        && (!world.reportsSilence() || world.nodes().get(other).isRunning()),
+                world.reportsSilence());
         this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
         this.store = new ZkStore(session, node.id(), registrar::isRegistered, world::nextTopicId);
         this.channels = new BrokerChannels(
@@ -76,9 +85,17 @@ final class SimController {
         if (node.role().isPreferred()) {
             var unused = preferred.register(registration);
         }
+        loop.onSuspected(this::verdictChanged);
         loop.start();
         if (world.reportsSilence()) {
             new SimSilence(world, node, peers).start();
+        }
+    }
+
+    /** The witnesses' verdict against this node has begun or ended. */
+    private void verdictChanged(boolean suspected) {
+        if (suspected) {
+            world.counters().silentWasFound();
         }
     }
 
@@ -126,8 +143,22 @@ final class SimController {
     /** The failure detector reports another node dead. Returns the broker epoch that it reported, if it knows one. */
     Optional<Long> suspect(int other) {
         Optional<Long> watched = other == node.id() ? Optional.empty() : peers.watchedEpoch(other);
-        watched.ifPresent(epoch -> report(new PeerWatch.Dead(other, epoch, sign(other), "simulated")));
+        watched.ifPresent(epoch -> {
+            report(new PeerWatch.Dead(other, epoch, sign(other), "simulated"));
+            process.after(PROBE_MS + world.clock().chance(LONGEST_MISTAKE_MS), () -> probe(other));
+        });
         return watched;
+    }
+
+    /** Revokes a report when the node responds, under whatever registration. Ends when the node is gone. */
+    private void probe(int other) {
+        peers.watchedEpoch(other).ifPresent(epoch -> {
+            if (world.nodes().get(other).isRunning() && world.network().reaches(node, other)) {
+                report(new PeerWatch.Revived(other, epoch));
+            } else {
+                process.after(PROBE_MS, () -> probe(other));
+            }
+        });
     }
 
     /** A dead node does not seem to hang; a live one that is reported dead by mistake may. */

@@ -25,7 +25,7 @@ final class SimCounters {
      * @param liveDeposed a running controller lost {@code /controller} because it was reported dead
      * @param liveEvicted a running broker lost its registration because it was reported dead
      * @param hung a heartbeat found a paused node
-     * @param silent a running broker lost its registration because it was silent to most others
+     * @param silent a running node learned that it was silent to most others
      * @param kept a session went on after ZooKeeper's client had given it up
      */
     record Counts(
@@ -49,7 +49,7 @@ final class SimCounters {
         public String toString() {
             return takeovers + " takeovers, " + warm + " of them warm, " + supplanted + " by preferred nodes; "
                     + liveDeposed + " live controllers deposed, " + liveEvicted + " live brokers evicted, " + hung
-                    + " times a node was found to hang, " + silent + " live brokers evicted as silent, " + kept
+                    + " times a node was found to hang, " + silent + " live nodes found silent, " + kept
                     + " sessions kept by a new client";
         }
     }
@@ -64,6 +64,10 @@ final class SimCounters {
 
     void hungWasFound() {
         counts = counts.plus(new Counts(0, 0, 0, 0, 0, 1, 0, 0));
+    }
+
+    void silentWasFound() {
+        counts = counts.plus(new Counts(0, 0, 0, 0, 0, 0, 1, 0));
     }
 
     /** A transaction was committed. */
@@ -96,9 +100,9 @@ final class SimCounters {
         } else if (change.path().equals(ControllerZnode.PATH) && runs) {
             counts = counts.plus(new Counts(0, 0, 0, 1, 0, 0, 0, 0));
         } else if (change.path().startsWith(BROKERS) && runs) {
-            boolean isSilent = world.brokerSafetyChecks()
+            world.brokerSafetyChecks()
                     .deregistered(owner.get().id(), change.before().czxid());
-            counts = counts.plus(new Counts(0, 0, 0, 0, 1, 0, isSilent ? 1 : 0, 0));
+            counts = counts.plus(new Counts(0, 0, 0, 0, 1, 0, 0, 0));
         }
     }
 

@@ -1,16 +1,13 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.loop.PeerWatch;
-
 /**
- * Simulated heartbeats. Every running node that can reach a paused one reports it dead after the timeout, and alive again
- * when it resumes. Half of the simulations have no heartbeats.
+ * Simulated heartbeats. Every running node that can reach a paused one reports it dead after the timeout.
+ * Half of the simulations have no heartbeats.
  */
 final class SimHeartbeats {
 
     private static final int SHORTEST_TIMEOUT_MS = 500;
     private static final int LONGEST_TIMEOUT_MS = 3_000;
-    private static final long LOOK_MS = 100;
 
     private final SimWorld world;
     private final SimClock clock;
@@ -36,25 +33,9 @@ final class SimHeartbeats {
                 boolean hangs = !process.isRunning() && !process.isDead();
                 if (hangs && observer.isRunning() && !world.network().isCut(observer, node)) {
                     world.counters().hungWasFound();
-                    observer.suspect(node.id()).ifPresent(epoch -> reviveOnce(observer, node, process, epoch));
+                    observer.suspect(node.id());
                 }
             });
-        }
-    }
-
-    /** A live node was reported dead by mistake. Sometimes the mistake is noticed soon. */
-    void wrong(SimNode observer, SimNode node, long epoch) {
-        if (clock.oneIn(2)) {
-            SimProcess process = node.process();
-            clock.after(clock.chance(LONGEST_TIMEOUT_MS), () -> reviveOnce(observer, node, process, epoch));
-        }
-    }
-
-    private void reviveOnce(SimNode observer, SimNode node, SimProcess process, long epoch) {
-        if (process.isRunning()) {
-            observer.report(new PeerWatch.Revived(node.id(), epoch));
-        } else if (!process.isDead()) {
-            clock.after(LOOK_MS, () -> reviveOnce(observer, node, process, epoch));
         }
     }
 }

@@ -17,10 +17,10 @@ final class SimSilence {
     /** When each watched node answered last; by its id. */
     private final TreeMap<Integer, Answers> answers = new TreeMap<>();
 
-    private PeerWatch.Silence reported = new PeerWatch.Silence(Set.of());
+    private PeerWatch.Silence reported = PeerWatch.Silence.NONE;
     private long lastMs;
 
-    private record Answers(long brokerEpoch, long lastMs, boolean isSilent) {}
+    private record Answers(long lastMs, boolean isSilent, boolean hangs) {}
 
     SimSilence(SimWorld world, SimNode node, SimPeers peers) {
         this.world = world;
@@ -38,9 +38,7 @@ final class SimSilence {
         answers.keySet().retainAll(peers.watched().keySet());
         peers.watched().forEach((id, epoch) -> {
             if (id != node.id()) {
-                Answers before = answers.getOrDefault(id, new Answers(epoch, nowMs, false));
-                boolean isFirst = before.brokerEpoch() != epoch;
-                answers.put(id, next(id, isFirst ? new Answers(epoch, nowMs, false) : before, nowMs, wasPaused));
+                answers.put(id, next(id, answers.getOrDefault(id, new Answers(nowMs, false, false)), nowMs, wasPaused));
             }
         });
         report(nowMs);
@@ -49,19 +47,21 @@ final class SimSilence {
 
     private void report(long nowMs) {
         Set<PeerWatch.Silent> silent = new HashSet<>();
+        Set<Integer> missing = new HashSet<>();
+        Set<Integer> responding = new HashSet<>(Set.of(node.id()));
         answers.forEach((id, last) -> {
             if (last.isSilent()) {
-                silent.add(new PeerWatch.Silent(id, last.brokerEpoch()));
+                silent.add(new PeerWatch.Silent(id, last.hangs()));
             }
+            boolean isMissing = last.isSilent() || nowMs - last.lastMs() >= world.silenceTimeoutMs() - INTERVAL_MS;
+            (isMissing ? missing : responding).add(id);
         });
-        long missing = answers.values().stream()
-                .filter(last -> nowMs - last.lastMs() >= world.silenceTimeoutMs() - INTERVAL_MS)
-                .count();
-        // Repeats the rule of Silence.of, so that a fault there fails the check.
-        if (2 * missing <= answers.size()) {
-            silent.forEach(other -> world.brokerSafetyChecks().silent(node.id(), other.brokerEpoch()));
+        PeerWatch.Silence now = reported.next(silent, missing, responding);
+        boolean addsReport =
+                now.nodes().stream().anyMatch(other -> !reported.nodes().contains(other));
+        if (addsReport && missing.size() > responding.size()) {
+            world.violate("node " + node.id() + " reports " + now.nodes() + " although it misses most nodes");
         }
-        PeerWatch.Silence now = PeerWatch.Silence.of(silent, missing, answers.size());
         if (!now.equals(reported)) {
             reported = now;
             peers.report(now);
@@ -70,10 +70,14 @@ final class SimSilence {
 
     private Answers next(int id, Answers before, long nowMs, boolean wasPaused) {
         SimNode other = world.nodes().get(id);
-        boolean isAnswering = other.isRunning() && !world.network().isCut(node, other);
-        if (isAnswering || wasPaused) {
-            return new Answers(before.brokerEpoch(), nowMs, before.isSilent() && !isAnswering);
+        boolean isCut = world.network().isCut(node, other);
+        if (other.isRunning() && !isCut) {
+            return new Answers(nowMs, false, false);
         }
-        return new Answers(before.brokerEpoch(), before.lastMs(), nowMs - before.lastMs() >= world.silenceTimeoutMs());
+        if (wasPaused) {
+            return new Answers(nowMs, before.isSilent(), before.hangs());
+        }
+        boolean isSilent = before.isSilent() || nowMs - before.lastMs() >= world.silenceTimeoutMs();
+        return new Answers(before.lastMs(), isSilent, before.hangs() || (isSilent && other.isUp() && !isCut));
     }
 }

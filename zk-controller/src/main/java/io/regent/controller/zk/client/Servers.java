@@ -2,6 +2,7 @@ package io.regent.controller.zk.client;
 
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.Optional;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.StaticHostProvider;
@@ -23,8 +24,18 @@ final class Servers implements HostProvider {
 
     private volatile boolean isBackAtOld;
 
-    Servers(String connect) {
+    /** The server not to begin with; null if there is none, and after the first attempt. */
+    private volatile InetSocketAddress avoided;
+
+    /** @param avoided a server that is not tried first, unless it is the only one */
+    Servers(String connect, Optional<InetSocketAddress> avoided) {
+        this.avoided = avoided.orElse(null);
         all = new StaticHostProvider(new ConnectStringParser(connect).getServerAddresses());
+    }
+
+    /** The server that was connected last. */
+    Optional<InetSocketAddress> connected() {
+        return Optional.ofNullable(connected);
     }
 
     /** The connected server has refused a request as unknown. */
@@ -43,6 +54,10 @@ final class Servers implements HostProvider {
         isBackAtOld = back != null;
         old = null;
         tried = back != null ? back : all.next(spinDelay);
+        if (tried.equals(avoided)) {
+            tried = all.next(0);
+        }
+        avoided = null;
         return tried;
     }
 

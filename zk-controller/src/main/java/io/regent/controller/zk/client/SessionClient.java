@@ -25,7 +25,8 @@ final class SessionClient extends ZooKeeper {
      * @param sessionId {@link #NEW_SESSION}, with {@link #NO_PASSWORD}, or that of an earlier client
      * @throws IOException when no socket can be created
      */
-    SessionClient(ZkSettings settings, Watcher watcher, long sessionId, byte[] password) throws IOException {
+    SessionClient(ZkSettings settings, Watcher watcher, long sessionId, byte[] password, Servers servers)
+            throws IOException {
         super(
                 settings.connect(),
                 settings.sessionTimeoutMs(),
@@ -33,7 +34,7 @@ final class SessionClient extends ZooKeeper {
                 sessionId,
                 password,
                 false,
-                new Servers(settings.connect()),
+                servers,
                 new PlainClientConfig());
     }
 

@@ -1,6 +1,7 @@
 package io.regent.controller.zk.client;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
@@ -41,6 +42,7 @@ final class SessionKeeper {
     private final ZkSettings settings;
     private final SessionThread thread;
     private final Listener listener;
+    private final Optional<InetSocketAddress> avoided;
     private final ZooKeeperHandle handle;
     /** When ZooKeeper's client gives up a session for which it has found no server. */
     private final long clientLimitMs;
@@ -56,8 +58,13 @@ final class SessionKeeper {
 
     private boolean released;
 
-    /** Opens a new session. */
-    SessionKeeper(ZkSettings settings, SessionThread thread, Listener listener) {
+    /**
+     * Opens a new session.
+     *
+     * @param avoided a server that is not tried first
+     */
+    SessionKeeper(ZkSettings settings, SessionThread thread, Listener listener, Optional<InetSocketAddress> avoided) {
+        this.avoided = avoided;
         this.settings = settings;
         this.thread = thread;
         this.listener = listener;
@@ -84,7 +91,8 @@ final class SessionKeeper {
         private boolean wasConnected;
 
         Client(long sessionId, byte[] password) throws IOException {
-            zooKeeper = new SessionClient(settings, this, sessionId, password);
+            zooKeeper =
+                    new SessionClient(settings, this, sessionId, password, new Servers(settings.connect(), avoided));
         }
 
         /** Ignores the events of a client that has been replaced. */

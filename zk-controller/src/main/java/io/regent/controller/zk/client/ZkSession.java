@@ -41,6 +41,12 @@ public interface ZkSession {
     /** Whether there is a session and it is connected. Session's thread only. */
     boolean isConnected();
 
+    /**
+     * Ends the session, as if it had expired, and opens the next one on another server if there is one. For a server that holds the
+     * wrong data. Does nothing where there are no servers to choose from. Session's thread only.
+     */
+    default void leaveServer() {}
+
     /** The thread that runs listeners and completes futures. */
     SessionThread thread();
 

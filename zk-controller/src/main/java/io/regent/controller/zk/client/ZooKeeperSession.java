@@ -1,5 +1,6 @@
 package io.regent.controller.zk.client;
 
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link ZkSession} over ZooKeeper's own client. The node opens and closes it, from any thread; it never ends a session by
- * itself.
+ * {@link ZkSession} over ZooKeeper's own client. The node opens and closes it, from any thread; it ends a session only
+ * when it is asked to.
  */
 public final class ZooKeeperSession implements ZkSession, AutoCloseable {
 
@@ -34,6 +35,9 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
 
     /** The session, from its first connection until its expiry. */
     private Optional<ZkHandle> handle = Optional.empty();
+
+    /** The server that was left last because of its data. */
+    private Optional<InetSocketAddress> wrongServer = Optional.empty();
 
     private boolean connected;
     /** Whether the chroot exists, without which listeners could do nothing. */
@@ -123,6 +127,21 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     }
 
     @Override
+    public void leaveServer() {
+        if (!connected) {
+            return;
+        }
+        // The next server must get neither this session's id nor the last zxid seen here: it might refuse both.
+        release().ifPresent(last -> {
+            wrongServer = last.servers().connected();
+            Thread.ofPlatform().daemon().name("zookeeper-close").start(() -> endSession(last));
+        });
+        stateName = "CONNECTING";
+        announce(Listener::expired);
+        open();
+    }
+
+    @Override
     public SessionThread thread() {
         return thread;
     }
@@ -194,7 +213,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     }
 
     private void open() {
-        keeper = new SessionKeeper(settings, thread, new Observer());
+        keeper = new SessionKeeper(settings, thread, new Observer(), wrongServer);
     }
 
     private final class Observer implements SessionKeeper.Listener {

@@ -20,11 +20,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>ZooKeeper may come back without its data, or with those of another cluster. For the listeners the session has expired then,
  * and the next one begins when the cluster is there again. So no part of the node writes to such a ZooKeeper, or takes what is
- * missing there for deleted.
+ * missing there for deleted. Only one server may be wrong, so the node tries the others meanwhile.
  */
 public final class ClusterSession implements ZkSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSession.class);
+
+    /** After this many checks in a row that find the cluster missing, a second apart, the node tries the other servers. */
+    private static final int CHECKS_PER_SERVER = 3;
 
     private final ZkSession session;
     private final String clusterId;
@@ -38,6 +41,8 @@ public final class ClusterSession implements ZkSession {
     private boolean lost;
     /** Counts the checks: only the result of the last one matters. */
     private int checks;
+
+    private int checksInVain;
 
     /**
      * Any thread.
@@ -118,10 +123,16 @@ public final class ClusterSession implements ZkSession {
                     id);
         }
         end();
-        checkLater(handle);
+        if (++checksInVain < CHECKS_PER_SERVER) {
+            checkLater(handle);
+        } else {
+            checksInVain = 0;
+            session.leaveServer();
+        }
     }
 
     private void confirm(ZkHandle handle) {
+        checksInVain = 0;
         if (lost) {
             lost = false;
             LOG.info("ZooKeeper holds this cluster again");
@@ -179,6 +190,11 @@ public final class ClusterSession implements ZkSession {
     @Override
     public boolean isConnected() {
         return connected && session.isConnected();
+    }
+
+    @Override
+    public void leaveServer() {
+        session.leaveServer();
     }
 
     @Override

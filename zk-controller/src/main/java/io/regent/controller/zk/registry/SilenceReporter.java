@@ -7,7 +7,6 @@ import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.metadata.znode.SilenceZnodes;
-import io.regent.metadata.znode.SilenceZnodes.Silence;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's znodes under {@link SilenceZnodes#PARENT} as they should be: one that makes it a witness, and one for each node
- * that is silent to it. Session's thread only.
+ * Keeps this node's znodes under {@link SilenceZnodes#PARENT} as they should be: one that makes it a witness, and one that names the
+ * nodes that are silent to it. Session's thread only.
  *
  * <p>The owner calls {@link #observed} with the children of that parent after each change, so whatever another session of this node
  * left, or removed when it expired, is put right too.
@@ -53,25 +52,25 @@ public final class SilenceReporter {
 
     /** What all nodes report by these znodes. */
     public static SilenceReports reports(Collection<String> children) {
-        Set<Integer> witnesses = new HashSet<>();
-        Map<PeerWatch.Silent, Set<Integer>> reporters = new HashMap<>();
-        for (String child : children) {
-            SilenceZnodes.witness(child).ifPresent(witnesses::add);
-            SilenceZnodes.silence(child)
-                    .ifPresent(silence -> reporters
-                            .computeIfAbsent(
-                                    new PeerWatch.Silent(silence.brokerId(), silence.brokerEpoch()),
-                                    node -> new HashSet<>())
-                            .add(silence.witness()));
-        }
-        return new SilenceReports(witnesses, reporters);
+        Map<Integer, Set<PeerWatch.Silent>> byWitness = new HashMap<>();
+        children.forEach(child -> SilenceZnodes.witness(child).ifPresent(id -> byWitness.put(id, new HashSet<>())));
+        children.stream()
+                .flatMap(child -> SilenceZnodes.report(child).stream())
+                .filter(report -> byWitness.containsKey(report.witness()))
+                .forEach(report -> report.silent()
+                        .forEach((id, hangs) -> byWitness.get(report.witness()).add(new PeerWatch.Silent(id, hangs))));
+        return new SilenceReports(byWitness);
     }
 
     /** Reports exactly these nodes as silent from now on. */
     public void report(Collection<PeerWatch.Silent> silent) {
         Set<String> paths = new HashSet<>();
         paths.add(SilenceZnodes.witnessPath(nodeId));
-        silent.forEach(node -> paths.add(SilenceZnodes.path(new Silence(nodeId, node.brokerId(), node.brokerEpoch()))));
+        if (!silent.isEmpty()) {
+            Map<Integer, Boolean> hangs = new HashMap<>();
+            silent.forEach(node -> hangs.put(node.brokerId(), node.hangs()));
+            paths.add(SilenceZnodes.path(new SilenceZnodes.Report(nodeId, hangs)));
+        }
         wanted = paths;
         adjust();
     }
@@ -81,8 +80,8 @@ public final class SilenceReporter {
         Set<String> own = new HashSet<>();
         for (String child : children) {
             boolean isOwn = SilenceZnodes.witness(child).orElse(-1) == nodeId
-                    || SilenceZnodes.silence(child)
-                            .filter(silence -> silence.witness() == nodeId)
+                    || SilenceZnodes.report(child)
+                            .filter(report -> report.witness() == nodeId)
                             .isPresent();
             if (isOwn) {
                 own.add(SilenceZnodes.PARENT + "/" + child);

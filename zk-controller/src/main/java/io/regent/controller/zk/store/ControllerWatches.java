@@ -50,6 +50,7 @@ final class ControllerWatches {
     private final BadZnodes badZnodes;
     private final Function<Znode, Optional<ControllerZnode.Content>> contentOf;
     private final Consumer<StoreEvent> listener;
+    private final Consumer<List<String>> onSilenceReports;
     private final Runnable onImageChange;
     private final List<WatchedZnode<?>> all = new ArrayList<>();
     private final List<WatchedZnode<?>> imageParts = new ArrayList<>();
@@ -63,6 +64,8 @@ final class ControllerWatches {
     private final WatchedZnode<Map<String, String>> brokerConfig;
     private final WatchedZnode<ZnodeCopy<ProducerIdBlock>> producerIds;
     private final WatchedZnode<ZnodeCopy<FinalizedFeatures>> features;
+
+    private Optional<List<String>> unreportedSilence = Optional.empty();
 
     /**
      * @param brokerId this node, whose configuration is read
@@ -83,6 +86,7 @@ final class ControllerWatches {
         this.badZnodes = badZnodes;
         this.contentOf = contentOf;
         this.listener = listener;
+        this.onSilenceReports = onSilenceReports;
         this.onImageChange = onImageChange;
         controller = added(new WatchedZnode<>(
                 ControllerZnode.PATH,
@@ -133,7 +137,10 @@ final class ControllerWatches {
                 session,
                 List.of(),
                 handle -> handle.children(SilenceZnodes.PARENT),
-                onSilenceReports));
+                names -> {
+                    unreportedSilence = Optional.of(names);
+                    reportSilence();
+                }));
         deletions = addImagePart(
                 DeleteTopicsZnode.PARENT,
                 AddWatchMode.PERSISTENT,
@@ -187,10 +194,23 @@ final class ControllerWatches {
             Function<T, StoreEvent> event) {
         WatchedZnode<T> part = added(new WatchedZnode<>(path, mode, session, atFirst, reader, read -> {
             listener.accept(event.apply(read));
+            reportSilence();
             onImageChange.run();
         }));
         imageParts.add(part);
         return part;
+    }
+
+    /**
+     * Witnesses withdraw their reports on a broker that is gone. That must not overtake the end of its registration, which takes longer
+     * to read, or the broker would count as live for a moment.
+     */
+    private void reportSilence() {
+        if (unreportedSilence.isPresent() && brokers.isCurrent()) {
+            List<String> names = unreportedSilence.get();
+            unreportedSilence = Optional.empty();
+            onSilenceReports.accept(names);
+        }
     }
 
     /** Adds a request that the active controller carries out and then deletes. A new term gets all pending ones. */

@@ -245,11 +245,6 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         report(new StoreEvent.SilenceObserved(SilenceReporter.reports(children)));
     }
 
-    @Override
-    public long sessionExpiryMs() {
-        return session.settings().sessionExpiryMs();
-    }
-
     /** These removals, preceded by a check that the controller epoch has not changed. */
     private static List<Op> guarded(int epochVersion, List<Op> removals) {
         return Stream.concat(Stream.of(Op.check(ControllerEpochZnode.PATH, epochVersion)), removals.stream())

@@ -72,6 +72,11 @@ public final class ZkFixture implements AutoCloseable {
         }
     }
 
+    /** A fixture on a server that no other one uses. */
+    static ZkFixture withOwnServer() throws Exception {
+        return new ZkFixture(startServer());
+    }
+
     private static TestingServer startServer() throws Exception {
         // Otherwise a server that cannot start would exit the JVM of all tests without a message.
         ServiceUtils.setSystemExitProcedure(ServiceUtils.LOG_ONLY);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class SilenceReporterTest {
 
-    private static final PeerWatch.Silent BROKER_2 = new PeerWatch.Silent(2, 4_711);
+    private static final PeerWatch.Silent BROKER_2 = new PeerWatch.Silent(2, false);
 
     private ZkFixture zk;
 
@@ -71,8 +71,8 @@ class SilenceReporterTest {
                 : SilenceReports.NONE;
     }
 
-    private void awaitReports(Set<Integer> witnesses, Map<PeerWatch.Silent, Set<Integer>> reporters) {
-        await().untilAsserted(() -> assertThat(reports()).isEqualTo(new SilenceReports(witnesses, reporters)));
+    private void awaitReports(Map<Integer, Set<PeerWatch.Silent>> byWitness) {
+        await().untilAsserted(() -> assertThat(reports()).isEqualTo(new SilenceReports(byWitness)));
     }
 
     @Test
@@ -80,18 +80,19 @@ class SilenceReporterTest {
         Witness one = new Witness(zk.session("1"), 1);
         Witness three = new Witness(zk.session("3"), 3);
         one.report(BROKER_2);
-        three.report(BROKER_2, new PeerWatch.Silent(4, 5));
-        awaitReports(Set.of(1, 3), Map.of(BROKER_2, Set.of(1, 3), new PeerWatch.Silent(4, 5), Set.of(3)));
+        three.report(BROKER_2, new PeerWatch.Silent(4, true));
+        awaitReports(Map.of(1, Set.of(BROKER_2), 3, Set.of(BROKER_2, new PeerWatch.Silent(4, true))));
+        assertThat(zk.admin.getChildren(SilenceZnodes.PARENT, false)).containsOnly("1", "3", "v2-1-2", "v2-3-2-4h");
 
         three.report();
-        awaitReports(Set.of(1, 3), Map.of(BROKER_2, Set.of(1)));
+        awaitReports(Map.of(1, Set.of(BROKER_2), 3, Set.of()));
     }
 
     @Test
     void reportsAreMadeAgainInANewSession() throws Exception {
         ZooKeeperSession session = zk.session("1");
         new Witness(session, 1).report(BROKER_2);
-        awaitReports(Set.of(1), Map.of(BROKER_2, Set.of(1)));
+        awaitReports(Map.of(1, Set.of(BROKER_2)));
         long before = zk.stat(SilenceZnodes.witnessPath(1)).getEphemeralOwner();
 
         zk.expire(session);
@@ -100,22 +101,44 @@ class SilenceReporterTest {
                 .untilAsserted(
                         () -> assertThat(zk.stat(SilenceZnodes.witnessPath(1)).getEphemeralOwner())
                                 .isNotEqualTo(before));
-        awaitReports(Set.of(1), Map.of(BROKER_2, Set.of(1)));
+        awaitReports(Map.of(1, Set.of(BROKER_2)));
     }
 
     @Test
     void whatAnEarlierProcessOfTheNodeReportedIsWithdrawn() throws Exception {
         new Witness(zk.session("killed"), 1).report(BROKER_2);
-        awaitReports(Set.of(1), Map.of(BROKER_2, Set.of(1)));
+        awaitReports(Map.of(1, Set.of(BROKER_2)));
 
         new Witness(zk.session("restarted"), 1).report();
 
-        awaitReports(Set.of(1), Map.of());
+        awaitReports(Map.of(1, Set.of()));
+    }
+
+    @Test
+    void reportsInTheFirstFormatCountButShowNoHang() {
+        assertThat(SilenceReporter.reports(List.of("1", "1-2-4711", "1-4-5", "3", "v2-3-2h", "9-2-4711")))
+                .isEqualTo(new SilenceReports(Map.of(
+                        1,
+                        Set.of(BROKER_2, new PeerWatch.Silent(4, false)),
+                        3,
+                        Set.of(new PeerWatch.Silent(2, true)))));
+    }
+
+    /** Those nodes know witnesses and reports by these two patterns. */
+    @Test
+    void nodesThatKnowOnlyTheFirstFormatSeeTheWitnessAndIgnoreItsReport() throws Exception {
+        new Witness(zk.session("1"), 1).report(BROKER_2);
+        awaitReports(Map.of(1, Set.of(BROKER_2)));
+
+        assertThat(zk.admin.getChildren(SilenceZnodes.PARENT, false))
+                .noneMatch(name -> name.matches("\\d{1,9}-\\d{1,9}-\\d{1,18}"))
+                .filteredOn(name -> name.matches("\\d{1,9}"))
+                .containsExactly("1");
     }
 
     @Test
     void otherChildrenAreIgnored() {
-        assertThat(SilenceReporter.reports(List.of("x", "1-2", "1-2-3-4", "99999999999", "")))
+        assertThat(SilenceReporter.reports(List.of("x", "1-2", "1-2-3-4", "99999999999", "", "v2", "v2-1-x", "v3-1-2")))
                 .isEqualTo(SilenceReports.NONE);
     }
 }

@@ -252,6 +252,7 @@ final class BrokerAssembly {
 
     private void createController() {
         controller = LocalControllerNode.make(config, cluster.session(), nodeRegistration, metadata, registration);
+        controller.onSuspected(nodeRegistration::suspected);
         controllerEnd = ShutdownStack.once(controller);
         parts.push("controller node", controllerEnd);
         // A node that stayed would give clients old metadata, and write configurations that KRaft does not see.
@@ -324,6 +325,7 @@ final class BrokerAssembly {
                         metadata,
                         isrChanges,
                         nodeRegistration::epoch,
+                        nodeRegistration::trusts,
                         scheduler,
                         sensors,
                         traffic,

@@ -3,6 +3,7 @@ package io.regent.broker;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Registers this node in ZooKeeper. A broker registers as Kafka's brokers do. A controller-only node registers elsewhere, so that no
  * replicas are assigned to it. A preferred controller has another registration that marks it as such.
  *
- * <p>{@link #epoch} is thread-safe; the thread that starts the node registers it once.
+ * <p>{@link #epoch} and {@link #trusts} are thread-safe; the thread that starts the node registers it once.
  */
 final class NodeRegistration implements AutoCloseable {
     /** How long to wait for ZooKeeper to remove the registration. After that it goes when the session ends. */
@@ -31,6 +32,7 @@ final class NodeRegistration implements AutoCloseable {
 
     private final BrokerConfig config;
     private final ClusterZnodes znodes;
+    private final WriteFence fence = new WriteFence(this::registerAgain);
     private final BrokerRegistrar registrar;
     private final BrokerRegistrar preferred;
     private volatile boolean removed;
@@ -38,10 +40,9 @@ final class NodeRegistration implements AutoCloseable {
     NodeRegistration(BrokerConfig config, ZkSession session, ClusterZnodes znodes) {
         this.config = config;
         this.znodes = znodes;
-        // Nothing else is needed on a new epoch: the controller sends everything again to a broker that registers
-        // again.
-        this.registrar = new BrokerRegistrar(
-                session, config.hasBrokerRole() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS, epoch -> {});
+        this.registrar = config.hasBrokerRole()
+                ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence)
+                : new BrokerRegistrar(session, RegentNodeZnodes.CONTROLLERS, epoch -> {});
         this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
     }
 
@@ -71,6 +72,22 @@ final class NodeRegistration implements AutoCloseable {
                             : "A controller-only node needs an id that no broker uses")
                     + "; one that an earlier process of this node left goes with its ZooKeeper session");
         }
+    }
+
+    private void registerAgain() {
+        registrar.registerAgain();
+    }
+
+    /** As {@link WriteFence#suspected}; a controller-only node has no writes to refuse. ZooKeeper session's thread only. */
+    void suspected(boolean reported) {
+        if (config.hasBrokerRole()) {
+            fence.suspected(reported);
+        }
+    }
+
+    /** As {@link WriteFence#trusts}. */
+    boolean trusts(long brokerEpoch) {
+        return fence.trusts(brokerEpoch);
     }
 
     /** Removes the registration. The node does not register again, even if the controller removes the registration too. */

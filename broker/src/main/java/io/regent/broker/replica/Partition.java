@@ -46,6 +46,8 @@ public final class Partition {
     private volatile int leaderEpoch = NO_EPOCH;
     private volatile int followedPartitionEpoch = NO_EPOCH;
     private volatile boolean leaderLost;
+    /** The latest broker epoch for which the controller has named this broker as the leader. */
+    private volatile long confirmedBrokerEpoch = NO_EPOCH;
 
     Partition(TopicPartition topicPartition, PartitionContext context) {
         this.topicPartition = topicPartition;
@@ -193,6 +195,16 @@ public final class Partition {
         return isNewEpoch;
     }
 
+    /**
+     * Records that the controller has named this broker as the leader, in a request for the given broker epoch. It counts only if
+     * this broker leads in that leader epoch. One thread at a time.
+     */
+    public void confirmLeader(int namedLeaderEpoch, long brokerEpoch) {
+        if (isLeader() && namedLeaderEpoch == leaderEpoch) {
+            confirmedBrokerEpoch = Math.max(confirmedBrokerEpoch, brokerEpoch);
+        }
+    }
+
     private void lead(PartitionLog own, LeaderAndIsrPartitionState state) {
         // An epoch counts even if this log gets no records in it. After quick elections a follower may have records of
         // such an epoch, and truncates correctly only if it learns where the epoch began (KIP-279).
@@ -295,13 +307,17 @@ public final class Partition {
      * Appends as the leader. Waiting fetches are woken by the caller.
      *
      * @param requiredAcks -1 when all of the ISR must confirm
-     * @throws NotLeaderOrFollowerException when this broker does not lead
+     * @throws NotLeaderOrFollowerException when this broker does not lead, or is fenced: another broker may lead by now
      * @throws org.apache.kafka.common.errors.NotEnoughReplicasException when the ISR is too small for acks=all
      */
     public Appended appendAsLeader(
             MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
         return underRead(() -> {
             LeaderState state = leader.orElseThrow(this::notLeader);
+            if (!context.trustedEpochs().test(confirmedBrokerEpoch)) {
+                throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " refuses writes to "
+                        + topicPartition + " until the controller confirms that it still leads");
+            }
             LogAppendInfo info = state.append(records, origin, requiredAcks, guard);
             LeaderHwChange change =
                     state.maybeIncrementHighWatermark() ? LeaderHwChange.INCREASED : LeaderHwChange.SAME;

@@ -2,6 +2,7 @@ package io.regent.broker.replica;
 
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.utils.Time;
 
@@ -9,6 +10,7 @@ import org.apache.kafka.common.utils.Time;
  * What all partitions of a broker share. Immutable; any thread may use it.
  *
  * @param brokerEpoch this broker's present epoch, the czxid of its registration
+ * @param trustedEpochs whether a leadership that the controller confirmed for the given broker epoch allows writes
  */
 public record PartitionContext(
         ReplicaSettings settings,
@@ -17,6 +19,7 @@ public record PartitionContext(
         MetadataCache metadata,
         AlterPartitionChannel isrChanges,
         LongSupplier brokerEpoch,
+        LongPredicate trustedEpochs,
         DelayedOperations operations,
         ReplicaMetrics metrics,
         TopicTraffic traffic,

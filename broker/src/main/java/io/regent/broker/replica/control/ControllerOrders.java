@@ -155,10 +155,21 @@ final class ControllerOrders {
         boolean stale = state.leaderEpoch() < partition.leaderEpoch()
                 || (state.leaderEpoch() == partition.leaderEpoch()
                         && state.partitionEpoch() <= partition.partitionEpoch());
-        if (stale) {
-            return settleKnownEpoch(partition, state, wantedId, ownId);
+        Errors error = stale
+                ? settleKnownEpoch(partition, state, wantedId, ownId)
+                : takeRole(round, partition, state, wantedId);
+        // Also for a known state: a broker that has registered again may be sent its roles unchanged.
+        if (state.leader() == context.brokerId()) {
+            partition.confirmLeader(state.leaderEpoch(), brokerEpochOf(round.request));
         }
-        return takeRole(round, partition, state, wantedId);
+        return error;
+    }
+
+    /** A request without a broker epoch counts for the present registration, or it could never lift the fence. */
+    private long brokerEpochOf(LeaderAndIsrRequest request) {
+        return request.brokerEpoch() == LeaderAndIsrRequest.UNKNOWN_BROKER_EPOCH
+                ? context.brokerEpoch().getAsLong()
+                : request.brokerEpoch();
     }
 
     /** The controller gives a topic its id without a new epoch; anything else that is not newer is stale. */

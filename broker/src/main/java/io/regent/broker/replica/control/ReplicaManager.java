@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -79,6 +80,7 @@ public final class ReplicaManager implements AutoCloseable {
      *
      * @param isrChanges to the controller
      * @param brokerEpoch this broker's present epoch: the czxid of its registration
+     * @param trustedEpochs as of {@link PartitionContext}
      * @param scheduler started already; closed by the caller, after this manager
      * @param sensors likewise
      * @param traffic likewise
@@ -90,6 +92,7 @@ public final class ReplicaManager implements AutoCloseable {
             MetadataCache metadata,
             AlterPartitionChannel isrChanges,
             LongSupplier brokerEpoch,
+            LongPredicate trustedEpochs,
             Scheduler scheduler,
             Metrics sensors,
             TopicTraffic traffic,
@@ -103,6 +106,7 @@ public final class ReplicaManager implements AutoCloseable {
                 environment.metadata(),
                 environment.isrChanges(),
                 environment.brokerEpoch(),
+                environment.trustedEpochs(),
                 new DelayedOperations(),
                 new ReplicaMetrics(),
                 environment.traffic(),

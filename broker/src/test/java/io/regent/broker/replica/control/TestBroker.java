@@ -14,6 +14,7 @@ import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.ReplicationThrottle;
 import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.TopicTraffic;
+import io.regent.controller.zk.registry.WriteFence;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,6 +61,9 @@ public final class TestBroker implements AutoCloseable {
     public final FakeController controller = new FakeController();
     final MetadataCache metadata = new MetadataCache();
     final AtomicLong brokerEpoch = new AtomicLong(100);
+    /** The test plays the registrar too. */
+    final WriteFence fence = new WriteFence(() -> {});
+
     public final Properties topicConfig = new Properties();
     /** Topics whose logs cannot be created, because of an unexpected exception. */
     final Set<String> broken = ConcurrentHashMap.newKeySet();
@@ -102,6 +106,7 @@ public final class TestBroker implements AutoCloseable {
                         metadata,
                         controller,
                         brokerEpoch::get,
+                        fence::trusts,
                         scheduler,
                         new Metrics(clock),
                         traffic,
@@ -117,6 +122,7 @@ public final class TestBroker implements AutoCloseable {
                 metadata,
                 controller,
                 brokerEpoch::get,
+                fence::trusts,
                 new DelayedOperations(),
                 new ReplicaMetrics(),
                 traffic,

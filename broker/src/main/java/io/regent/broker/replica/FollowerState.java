@@ -39,9 +39,13 @@ public record FollowerState(
 
     /**
      * A fetch at the leader's end shows the follower caught up now; one at or beyond where the leader's log ended at
-     * the fetch before shows that it was caught up then.
+     * the fetch before shows that it was caught up then. A late fetch from an earlier broker epoch changes
+     * nothing: the follower may have restarted since and lost records (KIP-903).
      */
     FollowerState after(Fetched fetch) {
+        if (fetch.brokerEpoch() >= 0 && fetch.brokerEpoch() < brokerEpoch.orElse(-1)) {
+            return this;
+        }
         long caughtUpMs = lastCaughtUpMs;
         if (fetch.offset().messageOffset >= fetch.leaderEndOffset()) {
             caughtUpMs = Math.max(lastCaughtUpMs, fetch.nowMs());
@@ -72,18 +76,19 @@ public record FollowerState(
 
     /**
      * At the start of a leader epoch. A follower in the ISR gets the whole lag time to show itself; another must fetch
-     * before it counts, so that it does not hold the high watermark back.
+     * before it counts, so that it does not hold the high watermark back. Its position is forgotten too: it may have
+     * left the ISR because it crashed, and lost records.
      */
     FollowerState atNewEpoch(boolean newLeader, boolean inIsr, long leaderEndOffset, long nowMs) {
         long baseMs = inIsr ? nowMs : 0;
-        return newLeader
+        return newLeader || !inIsr
                 ? new FollowerState(
                         UNKNOWN_OFFSET,
                         LogOffsetMetadata.UNKNOWN_OFFSET_METADATA,
                         UNKNOWN_OFFSET,
                         0,
                         baseMs,
-                        OptionalLong.empty())
+                        brokerEpoch)
                 : new FollowerState(logStartOffset, endOffset, leaderEndOffset, baseMs, baseMs, brokerEpoch);
     }
 }

@@ -53,7 +53,7 @@ public final class LeaderState {
     }
 
     /**
-     * Begins an epoch. A leader that is elected again keeps what it knows of its followers' positions, unless it missed
+     * Begins an epoch. A leader that is elected again keeps what it knows of the ISR's positions, unless it missed
      * an epoch.
      *
      * @param before this broker's state as leader in the newest epoch that it knows of, if it led then
@@ -215,8 +215,7 @@ public final class LeaderState {
     }
 
     CommitProgress commitProgress() {
-        return new CommitProgress(
-                ledSince, log.highWatermark(), isr.maximalIsr().size(), minIsr());
+        return new CommitProgress(ledSince, log.highWatermark(), isr.isr().size(), minIsr());
     }
 
     /** The lowest log start among the leader and its live followers: below it no one holds a record. */

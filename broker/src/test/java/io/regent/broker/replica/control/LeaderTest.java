@@ -161,6 +161,76 @@ class LeaderTest {
     }
 
     @Test
+    void aFollowerThatIsOnlyProposedDoesNotCountForTheMinimumIsr() {
+        broker.topicConfig.put("min.insync.replicas", "2");
+        broker.lead(1, 1, 2);
+        append(broker, "a");
+        follow(broker, 2, 1);
+        broker.lead(2, 1);
+        follow(broker, 3, 1);
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 3);
+
+        assertThat(broker.replicas.partitions().require(PARTITION).commitProgress())
+                .hasValueSatisfying(
+                        progress -> assertThat(progress.inSyncReplicas()).isEqualTo(1));
+    }
+
+    private void followInBrokerEpoch(int follower, long brokerEpoch, long offset) {
+        fetch(broker, follower, brokerEpoch, 0, Wanted.at(offset)).join();
+    }
+
+    @Test
+    void aLateFetchOfAnEarlierBrokerEpochCommitsNothing() {
+        broker.lead(1, 1, 2);
+        var produced = produce(broker, -1, "a");
+        followInBrokerEpoch(2, 8, 0);
+
+        followInBrokerEpoch(2, 7, 1);
+        assertThat(produced).isNotDone();
+
+        followInBrokerEpoch(2, 8, 1);
+        assertThat(produced).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
+    }
+
+    @Test
+    void aFetchWithoutBrokerEpochAlwaysCounts() {
+        broker.lead(1, 1, 2);
+        append(broker, "a");
+        followInBrokerEpoch(2, 8, 0);
+        followInBrokerEpoch(2, -1, 1);
+        assertThat(log().highWatermark()).isEqualTo(1);
+    }
+
+    @Test
+    void aFollowerThatLeftTheIsrDoesNotJoinOnItsOldPosition() {
+        broker.lead(1, 1, 2);
+        append(broker, "a");
+        followInBrokerEpoch(2, 8, 1);
+        broker.lead(2, 1);
+
+        followInBrokerEpoch(2, 7, 1);
+        followInBrokerEpoch(2, 9, 0);
+        assertThat(broker.controller.waiting()).isZero();
+
+        followInBrokerEpoch(2, 9, 1);
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2);
+    }
+
+    @Test
+    void theOldPositionOfAFollowerThatLeftTheIsrCommitsNothing() {
+        broker.lead(1, 1, 2, 3);
+        var produced = produce(broker, -1, "a");
+        follow(broker, 3, 1);
+        broker.lead(2, 1, 2);
+
+        broker.lead(3, 1, 3);
+        assertThat(produced).isNotDone();
+
+        follow(broker, 3, 1);
+        assertThat(produced).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
+    }
+
+    @Test
     void aProduceThatTheIsrDoesNotConfirmTimesOut() throws Exception {
         broker.lead(1, 1, 2);
         PartitionResponse response = broker.replicas

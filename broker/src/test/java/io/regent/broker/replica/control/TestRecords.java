@@ -84,10 +84,15 @@ public final class TestRecords {
 
     static CompletableFuture<FetchPartitionData> fetch(
             TestBroker broker, int replicaId, long maxWaitMs, Wanted wanted) {
+        return fetch(broker, replicaId, replicaId == CONSUMER ? -1 : REPLICA_EPOCH, maxWaitMs, wanted);
+    }
+
+    static CompletableFuture<FetchPartitionData> fetch(
+            TestBroker broker, int replicaId, long brokerEpoch, long maxWaitMs, Wanted wanted) {
         FetchParams params = new FetchParams(
                 (short) 15,
                 replicaId,
-                replicaId == CONSUMER ? -1 : REPLICA_EPOCH,
+                brokerEpoch,
                 maxWaitMs,
                 1,
                 1 << 20,

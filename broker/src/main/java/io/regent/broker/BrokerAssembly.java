@@ -35,6 +35,7 @@ import io.regent.controller.zk.registry.EntityConfigs;
 import io.regent.controller.zk.registry.LogDirFailureNotifier;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
 import java.io.File;
 import java.nio.file.Path;
@@ -359,6 +360,7 @@ final class BrokerAssembly {
                         () -> end.accept("all log directories have failed: "
                                 + config.logDirs().stream().map(Path::toString).collect(Collectors.joining(", ")))));
         logs.setTopicOverrides(topicConfigs::forNewLog);
+        logs.setBrokerEpoch(nodeRegistration::epoch);
         configFeeds.start(scheduler);
     }
 
@@ -426,7 +428,7 @@ final class BrokerAssembly {
         });
         parts.push("controller", controllerEnd);
         // The controller's requests contain the broker epoch, so this broker must know it before it handles them.
-        nodeRegistration.register(registration);
+        nodeRegistration.register(registration.withMark(new RegistrationMark(logs.previousBrokerEpoch())));
         // Peers notice when the listeners close. The registration must be gone by then, or they would take this broker
         // for dead.
         parts.push("registration", nodeRegistration);

@@ -52,6 +52,11 @@ public final class LogLoader {
     /** Bytes that recovery cut off from segments, by base offset; each segment is recovered once. */
     private final Map<Long, Integer> bytesCut = new HashMap<>();
 
+    private boolean truncated;
+
+    /** @param truncated whether a segment had to be cut or discarded */
+    public record Opened(PartitionLog log, boolean truncated) {}
+
     /**
      * The log's entries in the checkpoint files of its log directory.
      *
@@ -88,13 +93,21 @@ public final class LogLoader {
     public static PartitionLog open(
             File dir, LogConfig config, Checkpoints origin, LogEnvironment environment, Optional<Uuid> topicId)
             throws IOException {
+        return openAndReport(dir, config, origin, environment, topicId).log();
+    }
+
+    /** As {@link #open}, and reports whether that cost records. */
+    public static Opened openAndReport(
+            File dir, LogConfig config, Checkpoints origin, LogEnvironment environment, Optional<Uuid> topicId)
+            throws IOException {
         Files.createDirectories(dir.toPath());
         DamagedMetadataFiles.dropUnreadableTopicId(dir);
         Checkpoints known = DamagedMetadataFiles.dropUnreadableEpochs(dir) ? origin.withFullRecovery() : origin;
         LogLoader loader = new LogLoader(dir, config, known, environment);
         SegmentStore.LoadedLog loaded = LogEnvironment.readingFiles(loader::load);
         SegmentStore store = new SegmentStore(dir, config, loader.segments, environment, loaded);
-        return new PartitionLog(store, loader.epochs, loader.producers, loaded.logStartOffset(), topicId);
+        PartitionLog log = new PartitionLog(store, loader.epochs, loader.producers, loaded.logStartOffset(), topicId);
+        return new Opened(log, loader.truncated);
     }
 
     private SegmentStore.LoadedLog load() throws IOException {
@@ -203,6 +216,7 @@ public final class LogLoader {
         // checksum.
         Optional<File> unused = scratch.takeSnapshot(false);
         bytesCut.merge(segment.baseOffset(), cut, Math::max);
+        truncated |= cut > 0;
         return cut;
     }
 
@@ -260,6 +274,7 @@ public final class LogLoader {
     }
 
     private void discard(List<LogSegment> toDelete) throws IOException {
+        truncated = true;
         toDelete.forEach(segment -> segments.remove(segment.baseOffset()));
         files.deleteLater(toDelete, dir.getParent(), config.fileDeleteDelayMs);
         deleteSnapshots(toDelete);

@@ -101,7 +101,7 @@ public final class LogDirectories {
     }
 
     /** Closes the logs, writes the last checkpoints and the clean-shutdown markers, and unlocks. */
-    public void close(List<PartitionLog> logs) {
+    public void close(List<PartitionLog> logs, CleanShutdown marker) {
         for (LogDirectory dir : List.copyOf(live)) {
             List<PartitionLog> inside =
                     logs.stream().filter(log -> log.logDir().equals(dir.path())).toList();
@@ -112,17 +112,18 @@ public final class LogDirectories {
             }
             List<PartitionLog> closed = closeAll(inside);
             if (dir.isLoaded()) {
-                onDisk(dir, "shutting down", () -> finish(dir, inside, closed.size() == inside.size()));
+                onDisk(dir, "shutting down", () -> finish(dir, inside, closed.size() == inside.size(), marker));
             }
             dir.unlock();
         }
     }
 
-    private static void finish(LogDirectory dir, List<PartitionLog> inside, boolean allClosed) throws IOException {
+    private static void finish(LogDirectory dir, List<PartitionLog> inside, boolean allClosed, CleanShutdown marker)
+            throws IOException {
         dir.checkpointRecoveryPoints(inside);
         dir.checkpointLogStarts(inside);
         if (allClosed) {
-            dir.writeCleanMarker();
+            dir.writeCleanMarker(marker);
         }
     }
 

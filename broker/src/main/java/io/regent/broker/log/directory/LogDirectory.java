@@ -7,10 +7,12 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.KafkaException;
@@ -27,9 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogDirectory {
     private static final String LOCK_FILE = ".lock";
-
-    /** As Kafka writes it in ZooKeeper mode. Its class for that loads a JSON mapper, which costs each broker 4 MB. */
-    private static final String CLEAN_MARKER = "{\"version\":0,\"brokerEpoch\":-1}";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
@@ -84,10 +83,15 @@ public final class LogDirectory {
         return cleanerOffsets;
     }
 
-    /** Whether the last shutdown was clean. Removes the marker, so that a crash while loading is unclean. */
-    public boolean takeCleanMarker() throws IOException {
+    /** Empty unless the last shutdown was clean. Removes the marker durably, so that any later crash is unclean. */
+    public Optional<CleanShutdown> takeCleanMarker() throws IOException {
         try {
-            return Files.deleteIfExists(cleanMarker);
+            String content = new String(Files.readAllBytes(cleanMarker), StandardCharsets.UTF_8);
+            Files.delete(cleanMarker);
+            Utils.flushDir(dir.toPath());
+            return Optional.of(CleanShutdown.parse(content));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
         } catch (IOException e) {
             throw new IOException("Cannot remove the clean-shutdown marker in " + dir, e);
         }
@@ -116,13 +120,14 @@ public final class LogDirectory {
     }
 
     /** Does nothing if a log there still has to be recovered. */
-    void writeCleanMarker() throws IOException {
+    void writeCleanMarker(CleanShutdown marker) throws IOException {
         if (!unopened.values().stream().allMatch(LogLoader.Checkpoints::clean)) {
             return;
         }
         try (FileOutputStream out = new FileOutputStream(cleanMarker.toFile())) {
-            out.write(CLEAN_MARKER.getBytes(StandardCharsets.UTF_8));
+            out.write(marker.toJson().getBytes(StandardCharsets.UTF_8));
             out.getFD().sync();
+            Utils.flushDir(dir.toPath());
         } catch (IOException e) {
             throw new IOException("Cannot write the clean-shutdown marker in " + dir, e);
         }

@@ -4,7 +4,9 @@ import io.regent.broker.log.LogDirNames;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.directory.CleanShutdown;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.metadata.RegistrationMark;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -47,6 +50,8 @@ final class LogDirectoryLoading {
     private final Map<TopicPartition, PartitionLog> loaded = new ConcurrentHashMap<>();
     private final Map<TopicPartition, PartitionLog> copies = new ConcurrentHashMap<>();
     private final Map<TopicPartition, File> damaged = new ConcurrentHashMap<>();
+    private final Set<TopicPartition> truncated = ConcurrentHashMap.newKeySet();
+    private final List<Snapshot> snapshots = new ArrayList<>();
 
     /**
      * Makes the threads end. They are not interrupted: that would close the files that they use, which looks like a
@@ -65,11 +70,13 @@ final class LogDirectoryLoading {
      *
      * @param copies copies for moves into another directory, which continue
      * @param damaged the directories of logs that cannot be opened
+     * @param previousBrokerEpoch see {@link LogManager#previousBrokerEpoch}
      */
     record Found(
             Map<TopicPartition, PartitionLog> logs,
             Map<TopicPartition, PartitionLog> copies,
-            Map<TopicPartition, File> damaged) {}
+            Map<TopicPartition, File> damaged,
+            long previousBrokerEpoch) {}
 
     /** @throws KafkaException when a directory holds what is no log, or two hold the same partition */
     Found load(List<LogDirectory> directories) {
@@ -90,7 +97,38 @@ final class LogDirectoryLoading {
         directories.forEach(LogDirectory::markLoaded);
         loaded.values().removeIf(this::isLost);
         copies.values().removeIf(this::isLost);
-        return new Found(loaded, copies, damaged);
+        return new Found(loaded, copies, damaged, previousBrokerEpoch(directories));
+    }
+
+    private long previousBrokerEpoch(List<LogDirectory> directories) {
+        List<CleanShutdown> markers =
+                snapshots.stream().flatMap(snapshot -> snapshot.marker.stream()).toList();
+        long epoch = CleanShutdown.commonEpoch(markers, settings.logDirs().size());
+        if (epoch == RegistrationMark.UNCLEAN
+                || directories.stream().map(LogDirectory::path).anyMatch(environment.failures()::hasOfflineLogDir)) {
+            return RegistrationMark.UNCLEAN;
+        }
+        Set<String> incomplete = incompleteLogs();
+        if (!incomplete.isEmpty()) {
+            LOG.warn("The logs of {} lack records despite a clean shutdown; this start counts as unclean", incomplete);
+            return RegistrationMark.UNCLEAN;
+        }
+        return epoch;
+    }
+
+    /** After a clean shutdown each recovery point is the end of its log, which also reveals files that were removed. */
+    private Set<String> incompleteLogs() {
+        Set<String> incomplete = new TreeSet<>();
+        truncated.forEach(topicPartition -> incomplete.add(topicPartition.toString()));
+        for (Snapshot snapshot : snapshots) {
+            snapshot.recoveryPoints.forEach((topicPartition, formerEnd) -> {
+                PartitionLog log = loaded.get(topicPartition);
+                if ((log == null ? 0 : log.logEndOffset()) < formerEnd) {
+                    incomplete.add(topicPartition.toString());
+                }
+            });
+        }
+        return incomplete;
     }
 
     private boolean isLost(PartitionLog log) {
@@ -136,6 +174,7 @@ final class LogDirectoryLoading {
             failed(directory, e);
             return;
         }
+        snapshots.add(snapshot);
         if (dirs.isEmpty()) {
             return;
         }
@@ -143,7 +182,7 @@ final class LogDirectoryLoading {
                 "Opening {} logs in {} after {} shutdown",
                 dirs.size(),
                 directory.path(),
-                snapshot.clean ? "a clean" : "an unclean");
+                snapshot.marker.isPresent() ? "a clean" : "an unclean");
         ExecutorService pool = Executors.newFixedThreadPool(
                 Math.min(settings.recoveryThreadsPerDir(), dirs.size()),
                 Thread.ofPlatform()
@@ -157,10 +196,14 @@ final class LogDirectoryLoading {
 
     /** A directory's checkpoints before anything was opened. */
     private record Snapshot(
-            boolean clean, Map<TopicPartition, Long> recoveryPoints, Map<TopicPartition, Long> logStarts) {
+            Optional<CleanShutdown> marker,
+            Map<TopicPartition, Long> recoveryPoints,
+            Map<TopicPartition, Long> logStarts) {
         LogLoader.Checkpoints originOf(TopicPartition topicPartition) {
             return new LogLoader.Checkpoints(
-                    clean, logStarts.getOrDefault(topicPartition, 0L), recoveryPoints.getOrDefault(topicPartition, 0L));
+                    marker.isPresent(),
+                    logStarts.getOrDefault(topicPartition, 0L),
+                    recoveryPoints.getOrDefault(topicPartition, 0L));
         }
     }
 
@@ -205,7 +248,11 @@ final class LogDirectoryLoading {
         LogConfig config = configOf.apply(topicPartition.topic());
         LogLoader.Checkpoints origin = snapshot.originOf(topicPartition);
         try {
-            return Optional.of(LogLoader.open(dir, config, origin, environment, Optional.empty()));
+            LogLoader.Opened opened = LogLoader.openAndReport(dir, config, origin, environment, Optional.empty());
+            if (opened.truncated()) {
+                truncated.add(topicPartition);
+            }
+            return Optional.of(opened.log());
         } catch (KafkaStorageException | UncheckedIOException e) {
             throw e;
         } catch (RuntimeException e) {

@@ -6,10 +6,12 @@ import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.LogMaintenance;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.cleaner.LogCleaner;
+import io.regent.broker.log.directory.CleanShutdown;
 import io.regent.broker.log.directory.DirectoryIdentity;
 import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.metadata.RegistrationMark;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -59,6 +62,8 @@ public final class LogManager implements AutoCloseable {
     private final CurrentLogs logs = new CurrentLogs(metrics);
     private final Map<TopicPartition, File> damaged = new ConcurrentHashMap<>();
     private volatile Function<String, Properties> topicOverrides = topic -> new Properties();
+    private volatile long previousBrokerEpoch = RegistrationMark.UNCLEAN;
+    private volatile LongSupplier brokerEpoch = () -> -1;
 
     /**
      * Locks the log directories.
@@ -121,12 +126,26 @@ public final class LogManager implements AutoCloseable {
         found.logs().values().forEach(logs::put);
         futures.addAll(found.copies().values());
         damaged.putAll(found.damaged());
+        previousBrokerEpoch = found.previousBrokerEpoch();
         metrics.watch(allLogDirs(), dir -> liveLogDirs().contains(dir));
         LOG.info(
                 "Opened {} logs in {} ms",
                 found.logs().size(),
                 environment.time().hiResClockMs() - startMs);
         housekeeping.start(failureListener);
+    }
+
+    /**
+     * The broker epoch that the last clean shutdown recorded, if {@link #startup} found every directory and every log as that
+     * left them. Otherwise {@link RegistrationMark#UNCLEAN}.
+     */
+    public long previousBrokerEpoch() {
+        return previousBrokerEpoch;
+    }
+
+    /** Sets the source of the epoch that {@link #close} records. While it gives -1, the previous epoch is recorded again. */
+    public void setBrokerEpoch(LongSupplier latest) {
+        this.brokerEpoch = latest;
     }
 
     /** Changes where the configuration of logs that are opened from now on comes from. */
@@ -418,7 +437,12 @@ public final class LogManager implements AutoCloseable {
     public void close() {
         housekeeping.stop();
         metrics.unwatch(allLogDirs());
-        directories.close(logsAndCopies());
+        long latest = brokerEpoch.getAsLong();
+        directories.close(
+                logsAndCopies(),
+                new CleanShutdown(
+                        latest >= 0 ? latest : previousBrokerEpoch,
+                        settings.logDirs().size()));
         logs.all().forEach(log -> logs.remove(log.topicPartition()));
     }
 }

@@ -127,7 +127,7 @@ final class Peers {
     ClusterImage withSuspicions(ClusterImage image) {
         Set<Integer> suspected = suspected(image.brokers().values());
         ImageEditor editor = image.edit();
-        suspected.stream().filter(image.brokers()::containsKey).forEach(editor::removeBroker);
+        suspected.stream().filter(id -> image.broker(id).isPresent()).forEach(editor::removeBroker);
         return editor.setSuspected(suspected).image();
     }
 

@@ -134,7 +134,14 @@ final class SilentNodes {
     private boolean mayLoseLeaders(BrokerRegistration node) {
         return node.fencesItself()
                 || settings.unsafeFailover()
-                || reports.hangsForMost(node.id())
-                || peers.registered().stream().noneMatch(broker -> broker.id() == node.id());
+                || peers.registered().stream().noneMatch(broker -> broker.id() == node.id())
+                || (reports.hangsForMost(node.id()) && peers.live().stream().noneMatch(this::isLeftToItsSession));
+    }
+
+    /** Such a broker is probably dead. Suspecting others meanwhile could leave it alone in an ISR, or make it a leader. */
+    private boolean isLeftToItsSession(BrokerRegistration broker) {
+        return !broker.fencesItself()
+                && !reports.verdict(broker.id(), Set.of()).isEmpty()
+                && !reports.hangsForMost(broker.id());
     }
 }

@@ -42,8 +42,8 @@ public final class TermTimeline {
 
     void keepsLeaders(Term term, PeerWatch.Dead dead) {
         LOG.warn(
-                "[{}] broker {} is silent: {}. It may be serving clients behind a cut, so it keeps its leaders until it is found to"
-                        + " hang or its ZooKeeper session ends",
+                "[{}] broker {} is silent: {}. It keeps its leaders for now, since it or another silent broker of"
+                        + " Apache Kafka may be serving clients behind a cut; ZooKeeper sessions decide",
                 term,
                 dead.brokerId(),
                 dead.evidence());

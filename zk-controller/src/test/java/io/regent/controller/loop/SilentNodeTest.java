@@ -9,6 +9,7 @@ import io.regent.metadata.RegistrationMark;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -200,6 +201,18 @@ class SilentNodeTest extends PeerFixture {
         assertThat(live()).contains(3);
         reported(3, 2, 4, 5);
         assertThat(suspected()).containsExactly(3);
+    }
+
+    @Test
+    void aHungKafkaBrokerStaysLiveWhileAnUnreachableOneDoes() {
+        becomeActive();
+        Set<PeerWatch.Silent> both = Set.of(new PeerWatch.Silent(2, true), new PeerWatch.Silent(3, false));
+        deliver(new StoreEvent.SilenceObserved(new SilenceReports(Map.of(1, both, 4, both, 5, both))));
+        deliver(observed(1, 2, 3, 4, 5));
+        assertThat(suspected()).isEmpty();
+
+        deliver(observed(1, 2, 4, 5));
+        assertThat(suspected()).containsExactly(2);
     }
 
     @Test

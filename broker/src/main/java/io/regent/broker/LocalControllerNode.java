@@ -92,7 +92,8 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
                 (short) config.defaultReplicationFactor(),
                 config.deleteTopicEnable(),
                 config.leaderImbalancePerBrokerPercentage(),
-                features(MetadataVersion.fromVersionString(config.interBrokerProtocolVersion())));
+                features(MetadataVersion.fromVersionString(config.interBrokerProtocolVersion())),
+                config.getLong(RegentConfigs.LEADER_RECOVERY_TIMEOUT_MS_CONFIG));
         NodeSettings settings = new NodeSettings(
                 self.id(),
                 candidacy(config),

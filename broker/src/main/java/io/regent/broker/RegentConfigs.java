@@ -1,6 +1,7 @@
 package io.regent.broker;
 
 import com.google.common.net.HostAndPort;
+import io.regent.controller.ControllerSettings;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
@@ -38,6 +39,11 @@ public final class RegentConfigs {
     private static final String UNSAFE_FAILOVER_ENABLE_DOC =
             "Whether the controller moves the leaders of a silent Apache Kafka broker whose host accepts no connections, before its "
                     + "ZooKeeper session ends. If clients still reach that broker, the records that it acknowledges with acks=1 are lost.";
+
+    public static final String LEADER_RECOVERY_TIMEOUT_MS_CONFIG = "regent.leader.recovery.timeout.ms";
+    private static final String LEADER_RECOVERY_TIMEOUT_MS_DOC =
+            "How long a partition stays without a leader for a replica that is offline, when no live replica is known to have "
+                    + "all records. After that the longest of the other logs leads.";
 
     /** Shorter timeouts would be exceeded by ordinary pauses of a garbage collector or a busy machine. */
     static final long MIN_ANSWER_TIMEOUT_MS = 500;
@@ -88,6 +94,13 @@ public final class RegentConfigs {
                                 RegentConfigs::checkAnswerTimeout, () -> "0, or at least " + MIN_ANSWER_TIMEOUT_MS),
                         ConfigDef.Importance.MEDIUM,
                         SILENCE_TIMEOUT_MS_DOC)
+                .define(
+                        LEADER_RECOVERY_TIMEOUT_MS_CONFIG,
+                        ConfigDef.Type.LONG,
+                        ControllerSettings.DEFAULT_RECOVERY_TIMEOUT_MS,
+                        ConfigDef.Range.atLeast(MIN_ANSWER_TIMEOUT_MS),
+                        ConfigDef.Importance.MEDIUM,
+                        LEADER_RECOVERY_TIMEOUT_MS_DOC)
                 .define(
                         UNSAFE_FAILOVER_ENABLE_CONFIG,
                         ConfigDef.Type.BOOLEAN,

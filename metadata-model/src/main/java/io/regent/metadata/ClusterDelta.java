@@ -19,20 +19,27 @@ public final class ClusterDelta {
     private final SortedSet<Integer> brokers;
     private final SortedSet<String> topics;
     private final PartitionSet partitions;
+    private final SortedSet<PartitionGroup> claimGroups;
 
     /** @param partitions by topic; an empty set if only something else of the topic was touched */
     ClusterDelta(
-            ClusterImage before, ClusterImage after, SortedSet<Integer> brokers, SortedMap<String, BitSet> partitions) {
+            ClusterImage before,
+            ClusterImage after,
+            SortedSet<Integer> brokers,
+            SortedMap<String, BitSet> partitions,
+            SortedSet<PartitionGroup> claimGroups) {
         this.before = before;
         this.after = after;
         this.brokers = Collections.unmodifiableSortedSet(new TreeSet<>(brokers));
         this.topics = Collections.unmodifiableSortedSet(new TreeSet<>(partitions.keySet()));
         this.partitions = PartitionSet.copyOf(partitions);
+        this.claimGroups = Collections.unmodifiableSortedSet(new TreeSet<>(claimGroups));
     }
 
     /** The delta of a step that changed nothing. */
     public static ClusterDelta nothing(ClusterImage image) {
-        return new ClusterDelta(image, image, Collections.emptySortedSet(), Collections.emptySortedMap());
+        return new ClusterDelta(
+                image, image, Collections.emptySortedSet(), Collections.emptySortedMap(), Collections.emptySortedSet());
     }
 
     /** The image before the step. */
@@ -60,7 +67,12 @@ public final class ClusterDelta {
         return partitions;
     }
 
-    /** Whether nothing was touched. */
+    /** The groups whose claims were touched. */
+    public SortedSet<PartitionGroup> claimGroups() {
+        return claimGroups;
+    }
+
+    /** Whether no broker and no topic was touched. */
     public boolean isEmpty() {
         return brokers.isEmpty() && topics.isEmpty();
     }

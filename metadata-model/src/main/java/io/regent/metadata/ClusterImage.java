@@ -19,7 +19,7 @@ import org.pcollections.PSet;
  * The whole cluster at one moment, as its controller knows it. Immutable; successive images share unchanged parts.
  *
  * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #suspected}, {@link
- * #shuttingDown}, {@link #offlineReplicas} and the progress of {@link #deletions}.
+ * #shuttingDown}, {@link #offlineReplicas}, {@link #comparisons} and the progress of {@link #deletions}.
  */
 public final class ClusterImage {
 
@@ -32,7 +32,8 @@ public final class ClusterImage {
             ClusterWideState.EMPTY,
             HashTreePSet.empty(),
             HashTreePSet.empty(),
-            HashTreePMap.empty());
+            HashTreePMap.empty(),
+            ReplicaKnowledge.EMPTY);
 
     final PMap<Integer, BrokerRegistration> brokers;
     final PMap<String, TopicImage> topics;
@@ -42,6 +43,7 @@ public final class ClusterImage {
     final PSet<Integer> suspected;
     final PSet<Integer> shuttingDown;
     final PMap<Integer, PSet<PartitionId>> offlineReplicas;
+    final ReplicaKnowledge knowledge;
 
     /** The sorted keys of {@code brokers}, created at first use: every replica is checked against them. */
     private volatile int[] liveIds;
@@ -52,17 +54,19 @@ public final class ClusterImage {
             PMap<TopicId, String> topicNames,
             PMap<Integer, PSet<String>> topicsByBroker,
             ClusterWideState ledger,
-            PSet<Integer> silent,
+            PSet<Integer> suspected,
             PSet<Integer> shuttingDown,
-            PMap<Integer, PSet<PartitionId>> offlineReplicas) {
+            PMap<Integer, PSet<PartitionId>> offlineReplicas,
+            ReplicaKnowledge knowledge) {
         this.brokers = brokers;
         this.topics = topics;
         this.topicNames = topicNames;
         this.topicsByBroker = topicsByBroker;
         this.ledger = ledger;
-        this.suspected = silent;
+        this.suspected = suspected;
         this.shuttingDown = shuttingDown;
         this.offlineReplicas = offlineReplicas;
+        this.knowledge = knowledge;
     }
 
     /** An image of these brokers, topics and pending deletions as read from ZooKeeper. */
@@ -90,7 +94,7 @@ public final class ClusterImage {
         return Optional.ofNullable(brokers.get(id));
     }
 
-    /** Whether this broker is registered and not presumed dead. */
+    /** Whether this broker is registered and not suspected. */
     public boolean isLive(int brokerId) {
         int[] ids = liveIds;
         if (ids == null) {
@@ -100,12 +104,23 @@ public final class ClusterImage {
         return Arrays.binarySearch(ids, brokerId) >= 0;
     }
 
-    /** Whether this broker is registered, even if it is presumed dead: that may be a mistake as long as it is registered. */
+    /** Whether this broker is live, with this broker epoch. */
+    public boolean isLive(int brokerId, long brokerEpoch) {
+        BrokerRegistration broker = brokers.get(brokerId);
+        return broker != null && broker.epoch() == brokerEpoch;
+    }
+
+    /** Whether a failure detector holds this broker dead while its ZooKeeper session lasts. That may be a mistake. */
+    public boolean isSuspected(int brokerId) {
+        return suspected.contains(brokerId);
+    }
+
+    /** Whether this broker is live or suspected. Otherwise it is gone. */
     public boolean isRegistered(int brokerId) {
         return isLive(brokerId) || suspected.contains(brokerId);
     }
 
-    /** The brokers that are registered but presumed dead, by a failure detector. */
+    /** The brokers for which {@link #isSuspected} holds. */
     public Set<Integer> suspected() {
         return new TreeSet<>(suspected);
     }
@@ -241,6 +256,52 @@ public final class ClusterImage {
         return ledger.features();
     }
 
+    /** Who may lead the partition besides, or despite, its ISR. */
+    public LeaderClaims claims(PartitionId partition) {
+        return knowledge.claims(partition);
+    }
+
+    /** The claims of those partitions of the group that have any, by number and in an undefined order. */
+    public Map<Integer, LeaderClaims> claims(PartitionGroup group) {
+        return knowledge.claims(group);
+    }
+
+    /** Whether any group has a znode of claims. */
+    public boolean hasClaims() {
+        return !knowledge.claims().isEmpty();
+    }
+
+    /** Whether this group has a znode of claims. */
+    public boolean hasClaims(PartitionGroup group) {
+        return knowledge.claims().containsKey(group);
+    }
+
+    /** The partitions that have claims, sorted. */
+    public List<PartitionId> partitionsWithClaims() {
+        return knowledge.claims().entrySet().stream()
+                .flatMap(group -> group.getValue().keySet().stream()
+                        .map(number -> new PartitionId(group.getKey().topic(), number)))
+                .sorted()
+                .toList();
+    }
+
+    /** Whether claims and known brokers are written to ZooKeeper. Otherwise they end with the term. */
+    public boolean storesClaims() {
+        return knowledge.isStored();
+    }
+
+    public KnownBrokers knownBrokers() {
+        return knowledge.knownBrokers();
+    }
+
+    public LogComparisons comparisons() {
+        return knowledge.comparisons();
+    }
+
+    public MinIsrOverrides minIsrOverrides() {
+        return knowledge.minIsr();
+    }
+
     /** How many partitions the cluster has. Iterates over all topics. */
     public int partitionCount() {
         int count = 0;
@@ -257,6 +318,7 @@ public final class ClusterImage {
                         && brokers.equals(that.brokers)
                         && topics.equals(that.topics)
                         && ledger.equals(that.ledger)
+                        && knowledge.equals(that.knowledge)
                         && suspected.equals(that.suspected)
                         && shuttingDown.equals(that.shuttingDown)
                         && offlineReplicas.equals(that.offlineReplicas));

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
@@ -33,6 +34,7 @@ public final class ImageEditor {
 
     private final SortedSet<Integer> touchedBrokers = new TreeSet<>();
     private final SortedMap<String, BitSet> touchedPartitions = new TreeMap<>();
+    private final SortedSet<PartitionGroup> touchedClaims = new TreeSet<>();
 
     /** The topic that was edited last, if it is still open: a broker's partitions are edited topic by topic. */
     private OpenTopic lastEdited;
@@ -48,6 +50,7 @@ public final class ImageEditor {
     private PSet<Integer> suspected;
     private PSet<Integer> shuttingDown;
     private PMap<Integer, PSet<PartitionId>> offlineReplicas;
+    private ReplicaKnowledge knowledge;
 
     /** A topic whose partitions are being edited. */
     private static final class OpenTopic {
@@ -86,6 +89,7 @@ public final class ImageEditor {
         this.suspected = base.suspected;
         this.shuttingDown = base.shuttingDown;
         this.offlineReplicas = base.offlineReplicas;
+        this.knowledge = base.knowledge;
     }
 
     /** The image that this editor started from. */
@@ -112,7 +116,7 @@ public final class ImageEditor {
         return this;
     }
 
-    /** Replaces the set of brokers that are registered but presumed dead. They are not among the live brokers. */
+    /** Replaces the set of suspected brokers. They are not among the live brokers. */
     public ImageEditor setSuspected(Set<Integer> brokerIds) {
         suspected = HashTreePSet.from(brokerIds);
         return this;
@@ -143,7 +147,7 @@ public final class ImageEditor {
     public ImageEditor putTopic(TopicImage topic) {
         Optional<TopicImage> before = takeOut(topic.name());
         if (before.filter(same -> same.id().equals(topic.id())).isEmpty()) {
-            forgetOfflineReplicas(topic.name());
+            forgetTopicState(topic.name());
         }
         topics = topics.plus(topic.name(), topic);
         if (topic.id().isPresent()) {
@@ -157,7 +161,7 @@ public final class ImageEditor {
     /** Removes a topic, except for its pending deletion. */
     public ImageEditor removeTopic(String name) {
         takeOut(name);
-        forgetOfflineReplicas(name);
+        forgetTopicState(name);
         return this;
     }
 
@@ -176,8 +180,11 @@ public final class ImageEditor {
         return Optional.of(topic);
     }
 
-    /** Clears the topic's offline replicas: those of a new topic with this name may be online. */
-    private void forgetOfflineReplicas(String topic) {
+    /** Clears the topic's offline replicas and comparisons, which do not hold for a new topic of this name. */
+    private void forgetTopicState(String topic) {
+        if (!comparisons().running().isEmpty()) {
+            setComparisons(comparisons().withoutTopic(topic));
+        }
         for (Map.Entry<Integer, PSet<PartitionId>> each : offlineReplicas.entrySet()) {
             Set<PartitionId> left = new HashSet<>(each.getValue());
             if (left.removeIf(partition -> partition.topic().equals(topic))) {
@@ -242,6 +249,94 @@ public final class ImageEditor {
         edited.states[partition.partition()] = state;
         touch(partition);
         return this;
+    }
+
+    /** Sets the claims of a partition. It counts as touched if they change. */
+    public ImageEditor setClaims(PartitionId partition, LeaderClaims claims) {
+        if (!claims.equals(claims(partition))) {
+            PartitionGroup group = PartitionGroup.of(partition);
+            PMap<Integer, LeaderClaims> others = knowledge.claims(group).minus(partition.partition());
+            putClaims(group, claims.isEmpty() ? others : others.plus(partition.partition(), claims));
+            touch(partition);
+        }
+        return this;
+    }
+
+    /** The partition's claims, edits included. */
+    public LeaderClaims claims(PartitionId partition) {
+        return knowledge.claims(partition);
+    }
+
+    /** Removes the claims of all partitions of a topic that is gone or replaced. */
+    public ImageEditor removeClaims(String topic) {
+        knowledge.claims().keySet().stream()
+                .filter(group -> group.topic().equals(topic))
+                .forEach(group -> putClaims(group, HashTreePMap.empty()));
+        return this;
+    }
+
+    /** Marks the group's znode to be written again with the content of the image, or to be deleted if there is none. */
+    public ImageEditor rewriteClaims(PartitionGroup group) {
+        putClaims(group, knowledge.claims(group));
+        return this;
+    }
+
+    private void putClaims(PartitionGroup group, PMap<Integer, LeaderClaims> claims) {
+        knowledge = knowledge.withClaims(
+                claims.isEmpty()
+                        ? knowledge.claims().minus(group)
+                        : knowledge.claims().plus(group, claims));
+        touchedClaims.add(group);
+    }
+
+    /** Adds a group whose znode was read, with those of its claims that hold; perhaps none. */
+    public ImageEditor loadClaims(PartitionGroup group, Map<Integer, LeaderClaims> claims) {
+        knowledge = knowledge.withClaims(knowledge.claims().plus(group, HashTreePMap.from(claims)));
+        return this;
+    }
+
+    /**
+     * Sets the known brokers as they were read.
+     *
+     * @param isStored see {@link ClusterImage#storesClaims}
+     */
+    public ImageEditor loadKnownBrokers(KnownBrokers known, boolean isStored) {
+        knowledge = knowledge.withKnownBrokers(known, isStored);
+        return this;
+    }
+
+    public ImageEditor setKnownBrokers(KnownBrokers known) {
+        return loadKnownBrokers(known, knowledge.isStored());
+    }
+
+    /** The known brokers, edits included. */
+    public KnownBrokers knownBrokers() {
+        return knowledge.knownBrokers();
+    }
+
+    public ImageEditor setComparisons(LogComparisons comparisons) {
+        knowledge = knowledge.withComparisons(comparisons);
+        return this;
+    }
+
+    /** The running comparisons, edits included. */
+    public LogComparisons comparisons() {
+        return knowledge.comparisons();
+    }
+
+    public ImageEditor setMinIsrOverrides(MinIsrOverrides overrides) {
+        knowledge = knowledge.withMinIsr(overrides);
+        return this;
+    }
+
+    /** Whether the broker is live, and has reported that it cannot serve this replica; edits included. */
+    public boolean isReplicaOffline(int brokerId, PartitionId partition) {
+        return offlineReplicas.getOrDefault(brokerId, HashTreePSet.empty()).contains(partition);
+    }
+
+    /** Whether this broker is suspected, edits included. */
+    public boolean isSuspected(int brokerId) {
+        return suspected.contains(brokerId);
     }
 
     /** Sets the progress of a topic's deletion. */
@@ -331,7 +426,7 @@ public final class ImageEditor {
         return topics.containsKey(name);
     }
 
-    /** Whether this broker is registered, even if it is presumed dead; edits included. */
+    /** Whether this broker is live or suspected; edits included. */
     public boolean isRegistered(int brokerId) {
         return brokers.containsKey(brokerId) || suspected.contains(brokerId);
     }
@@ -350,12 +445,20 @@ public final class ImageEditor {
         open.clear();
         lastEdited = null;
         return new ClusterImage(
-                brokers, topics, topicNames, topicsByBroker, ledger, suspected, shuttingDown, offlineReplicas);
+                brokers,
+                topics,
+                topicNames,
+                topicsByBroker,
+                ledger,
+                suspected,
+                shuttingDown,
+                offlineReplicas,
+                knowledge);
     }
 
     /** The difference between {@link #base} and {@link #image}. */
     public ClusterDelta delta() {
-        return new ClusterDelta(base, image(), touchedBrokers, touchedPartitions);
+        return new ClusterDelta(base, image(), touchedBrokers, touchedPartitions, touchedClaims);
     }
 
     private void settle(OpenTopic edited) {

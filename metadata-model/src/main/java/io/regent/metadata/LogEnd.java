@@ -1,16 +1,16 @@
 package io.regent.metadata;
 
 /**
- * Where the log of a replica ends. The greater of two is the longer log: by epoch, then by offset.
+ * Where the log of a replica ends.
  *
- * @param epoch the leader epoch of the last record; -1 if the log never had a record with an epoch
+ * @param epoch the leader epoch of the last record; -1 if the log has no record with an epoch, or the broker does not tell
  * @param offset the log end offset
  */
-public record LogEnd(int epoch, long offset) implements Comparable<LogEnd> {
+public record LogEnd(int epoch, long offset) {
 
-    @Override
-    public int compareTo(LogEnd other) {
-        return epoch != other.epoch ? Integer.compare(epoch, other.epoch) : Long.compare(offset, other.offset);
+    /** By epoch, then by offset. By offset alone if an epoch is unknown, as after retention has deleted all records. */
+    public boolean isLongerThan(LogEnd other) {
+        return epoch == other.epoch || epoch < 0 || other.epoch < 0 ? offset > other.offset : epoch > other.epoch;
     }
 
     @Override

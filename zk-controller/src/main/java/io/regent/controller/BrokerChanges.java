@@ -4,7 +4,9 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,28 +29,32 @@ final class BrokerChanges {
         Map<Integer, BrokerRegistration> observed = new TreeMap<>();
         event.brokers().forEach(broker -> observed.put(broker.id(), broker));
         Set<Integer> changedBrokers = new TreeSet<>();
-        Set<Integer> bounced = new TreeSet<>();
+        List<BrokerRegistration> arrived = new ArrayList<>();
         DecisionBuilder builder = new DecisionBuilder(now, term);
         for (BrokerRegistration known : now.brokers().values()) {
             BrokerRegistration seen = observed.get(known.id());
             if (seen == null) {
                 builder.edit().removeBroker(known.id());
                 changedBrokers.add(known.id());
-            } else if (seen.epoch() != known.epoch()) {
-                bounced.add(known.id());
             }
         }
         for (BrokerRegistration seen : observed.values()) {
             if (!now.broker(seen.id()).equals(Optional.of(seen))) {
                 builder.edit().putBroker(seen);
             }
-            if (!now.isLive(seen.id()) || bounced.contains(seen.id())) {
+            if (!now.isLive(seen.id(), seen.epoch())) {
+                arrived.add(seen);
                 changedBrokers.add(seen.id());
             }
         }
         builder.edit().setSuspected(event.suspected());
         now.suspected().stream().filter(id -> !builder.edit().isRegistered(id)).forEach(changedBrokers::add);
-        new PartitionStateDecider(builder, settings, bounced).decideAllOf(changedBrokers);
+        Restarts restarts = Restarts.among(arrived, now.knownBrokers());
+        if (!arrived.isEmpty()) {
+            restarts.handle(builder, builder.image());
+            builder.queryUnknownSettings(arrived);
+        }
+        new PartitionStateDecider(builder, settings, restarts).decideAllOf(changedBrokers);
         TopicDeletions.brokersGone(builder, now);
         return builder.build();
     }
@@ -61,16 +67,10 @@ final class BrokerChanges {
         return builder.build();
     }
 
-    private static boolean isAlive(ClusterImage now, int brokerId, long brokerEpoch) {
-        return now.broker(brokerId)
-                .filter(broker -> broker.epoch() == brokerEpoch)
-                .isPresent();
-    }
-
     /** A broker has deleted replicas: of topics that are deleted, or those that a reassignment removed. */
     Decision stopReplicaAnswered(ClusterImage now, Event.StopReplicaAnswered event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        if (isAlive(now, event.brokerId(), event.brokerEpoch())) {
+        if (now.isLive(event.brokerId(), event.brokerEpoch())) {
             TopicDeletions.confirmed(builder, now, event);
             event.deleted()
                     .forEach(partition -> PartitionStateDecider.hasStopped(builder, event.brokerId(), partition));
@@ -84,7 +84,7 @@ final class BrokerChanges {
      */
     Decision leaderAndIsrAnswered(ClusterImage now, Event.LeaderAndIsrAnswered event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        boolean isCurrent = isAlive(now, event.brokerId(), event.brokerEpoch());
+        boolean isCurrent = now.isLive(event.brokerId(), event.brokerEpoch());
         Set<PartitionId> before = now.offlineReplicas(event.brokerId());
         PartitionSet unserved = event.inFailedLogDirectory().plus(event.refused());
         if (!isCurrent || (before.isEmpty() && unserved.isEmpty())) {
@@ -101,7 +101,7 @@ final class BrokerChanges {
             return builder.build();
         }
         builder.edit().putOfflineReplicas(event.brokerId(), after);
-        PartitionStateDecider decider = new PartitionStateDecider(builder, settings, Set.of());
+        PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         PartitionSet changed = PartitionSet.of(after)
                 .minus(PartitionSet.of(before))
                 .plus(PartitionSet.of(before).minus(PartitionSet.of(after)));

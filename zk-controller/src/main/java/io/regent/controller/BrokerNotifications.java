@@ -35,6 +35,7 @@ import java.util.TreeSet;
  *   <li>A broker started: all its metadata and replicas at once, at the end. A broker came, went or moved: the live brokers, to all.
  *   <li>A term began: the new controller, to all; what changed, as it becomes durable; then everything else, to all.
  *   <li>A broker shuts down: it goes on as a follower of what it led, and stops what it followed.
+ *   <li>A suspected broker is sent the same as a live one: it may be alive, and must learn that it no longer leads.
  *   <li>A controller that is no broker gets UpdateMetadata like any broker, and nothing else.
  *   <li>A topic is to be deleted: UpdateMetadata to all, StopReplica to the live replicas.
  * </ul>
@@ -45,10 +46,12 @@ final class BrokerNotifications {
     private final ClusterImage before;
     private final ClusterImage after;
     private final boolean beginsTerm;
-    private final SortedSet<Integer> live;
+
+    /** The live and the suspected brokers. */
+    private final SortedSet<Integer> recipients;
     /** Brokers that started in this step; they get everything at the end, and nothing before. */
     private final SortedSet<Integer> started = new TreeSet<>();
-    /** The live brokers that did not start in this step. */
+    /** The recipients that did not start in this step. */
     private final SortedSet<Integer> others;
 
     /** Brokers that requested a controlled shutdown in this step, for the first time or again. */
@@ -69,8 +72,9 @@ final class BrokerNotifications {
         this.after = delta.after();
         this.beginsTerm = decision.beginsTerm();
         this.notices = decision.followUps();
-        this.live = new TreeSet<>(after.brokers().keySet());
-        unregistered.ifPresent(controller -> live.add(controller));
+        this.recipients = new TreeSet<>(after.brokers().keySet());
+        recipients.addAll(after.suspected());
+        unregistered.ifPresent(controller -> recipients.add(controller));
         boolean changed = false;
         for (int id : delta.brokers()) {
             Optional<BrokerRegistration> was = before.broker(id);
@@ -81,7 +85,7 @@ final class BrokerNotifications {
                 started.add(id);
             }
         }
-        this.others = new TreeSet<>(live);
+        this.others = new TreeSet<>(recipients);
         others.removeAll(started);
         this.membershipChanged = changed;
         this.shuttingDown = after.shuttingDown();
@@ -105,7 +109,7 @@ final class BrokerNotifications {
     Announcements controllerAndBrokers() {
         Parts parts = new Parts();
         if (beginsTerm || membershipChanged) {
-            parts.updateMetadata(live, PartitionSet.EMPTY);
+            parts.updateMetadata(recipients, PartitionSet.EMPTY);
         }
         return parts.build();
     }
@@ -194,7 +198,8 @@ final class BrokerNotifications {
             int broker = replicas.get(i);
             boolean mayFollow =
                     after.isReplicaEligible(broker, partition) || change.was().leader() == broker;
-            if (mayFollow && after.isReplicaOnline(broker, partition) && !started.contains(broker)) {
+            boolean isReached = mayFollow && after.isReplicaOnline(broker, partition) && !started.contains(broker);
+            if (isReached || (!after.isLive(broker) && after.isSuspected(broker))) {
                 parts.leaderAndIsr(broker, partition);
                 if (isBeingAdded(broker, change)) {
                     parts.isAdded(broker, partition);
@@ -230,7 +235,7 @@ final class BrokerNotifications {
     private void stopOnShuttingDown(Parts parts, Change change) {
         for (int broker : shuttingDown) {
             boolean holds = change.assignment().replicas().contains(broker);
-            if (holds && change.is().exists() && change.was().leader() != broker && live.contains(broker)) {
+            if (holds && change.is().exists() && change.was().leader() != broker && recipients.contains(broker)) {
                 parts.stop(
                         broker, new StopReplica(change.partition(), change.is().leaderEpoch(), false));
             }
@@ -240,7 +245,7 @@ final class BrokerNotifications {
     /** Everything, to the brokers that have started; after the first step of a term, what was not sent yet, to the others. */
     Announcements remaining() {
         Parts parts = new Parts();
-        SortedSet<Integer> targets = beginsTerm ? live : started;
+        SortedSet<Integer> targets = beginsTerm ? recipients : started;
         notices.brokersToQuery().stream()
                 .filter(broker -> !targets.contains(broker))
                 .forEach(broker -> announceReplicasOf(parts, broker, PartitionSet.EMPTY));
@@ -343,7 +348,7 @@ final class BrokerNotifications {
             Assignment assignment = topic.assignment(number);
             if ((assignment.replicas().contains(broker) || assignment.stopping().contains(broker))
                     && !deletion.isConfirmed(broker, number)
-                    && live.contains(broker)) {
+                    && recipients.contains(broker)) {
                 parts.stop(broker, new StopReplica(partition, StopReplica.DURING_DELETE, true));
             }
         }

@@ -1,6 +1,8 @@
 package io.regent.controller;
 
 import io.regent.metadata.ClusterDelta;
+import io.regent.metadata.PartitionGroup;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.TopicImage;
 import java.util.ArrayDeque;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -22,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>The active controller and the live brokers are announced first, as this needs no write. Then topics, each before its partitions; and
  * of the partitions of all of them first those that get another leader, as no client can write to these until then. Topics
- * that are gone are deleted after those and the reassignment orders; then come the ledger, and the orders and notifications
+ * that are gone are deleted after those and the reassignment orders; then come the known brokers, the cluster-wide znodes, and the orders and notifications
  * that are done with. What else is sent to brokers comes last.
  */
 final class Commits implements Iterator<Commit> {
@@ -40,6 +43,7 @@ final class Commits implements Iterator<Commit> {
     private final ClusterDelta delta;
     private final BrokerNotifications notifications;
     private final PartitionSet touched;
+    private final ClaimWrites claims;
     /** What each part of the decision adds to the commits, in order; the topics are so many parts. */
     private final Iterator<Runnable> parts;
     /** Made and not yet taken: what a single part made. */
@@ -47,6 +51,10 @@ final class Commits implements Iterator<Commit> {
 
     private List<Write> writes = new ArrayList<>();
     private int bytes;
+
+    /** How many writes of claims the open commit gets when it is closed. */
+    private int reservedWrites;
+
     private int changedInPortion;
     /** How many of the writes are states of partitions that keep their leader. */
     private int followerWrites;
@@ -59,19 +67,24 @@ final class Commits implements Iterator<Commit> {
         this.delta = decision.delta();
         this.notifications = new BrokerNotifications(decision, unregistered);
         this.touched = delta.partitions();
+        this.claims = new ClaimWrites(delta);
+        Set<Integer> restarted = decision.followUps().restarted();
         this.portion = decision.response().orElse(null) instanceof ControllerResponse.ShutdownProgress
                 ? Math.max(SMALLEST_PORTION, Math.ceilDiv(touched.size(), SHUTDOWN_PORTIONS))
                 : Integer.MAX_VALUE;
         this.parts = Stream.of(
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
+                        Stream.<Runnable>of(() -> put(ZnodeChanges.ofKnownBrokersExcept(restarted, delta))),
                         delta.topics().stream().<Runnable>map(name -> () -> addTopic(name)),
                         delta.topics().stream().<Runnable>map(name -> () -> addPartitions(name, false)),
-                        Stream.<Runnable>of(this::close),
+                        Stream.<Runnable>of(this::close, this::addRemainingClaims, this::close),
                         // An order is crossed out only when all that came of it is written.
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofOrders(delta), notifications.none())),
                         delta.topics().stream()
                                 .<Runnable>map(
                                         name -> () -> add(ZnodeChanges.deletes(name, delta), notifications.none())),
+                        Stream.<Runnable>of(() -> add(new Commit(
+                                ZnodeChanges.ofRestarted(restarted, delta), notifications.none(), false, false, true))),
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofClusterWideState(delta), notifications.none())),
                         // An order or notification goes only when all that came of it is written.
                         decision.followUps().znodesToDelete().stream()
@@ -126,7 +139,13 @@ final class Commits implements Iterator<Commit> {
                     reserveInPortion(1);
                     changedInPortion++;
                 }
-                put(state);
+                PartitionId partition = new PartitionId(name, number);
+                if (claims.hasAny() && claims.concerns(partition)) {
+                    putWithClaims(state, PartitionGroup.of(partition));
+                    claims.add(partition);
+                } else {
+                    put(state);
+                }
                 followerWrites += withNewLeader ? 0 : state.size();
                 partitions.add(name, number);
             }
@@ -141,19 +160,46 @@ final class Commits implements Iterator<Commit> {
         }
     }
 
+    private void addRemainingClaims() {
+        for (PartitionGroup group : claims.rest()) {
+            putWithClaims(List.of(), group);
+            claims.addAll(group);
+        }
+    }
+
     /** Adds writes that belong together to the open commit, or begins another where they no longer fit. */
     private void put(List<Write> together) {
+        int size = sizeBytes(together);
+        closeUnlessRoomFor(together.size(), size);
+        writes.addAll(together);
+        bytes += size;
+    }
+
+    /** The same, with room for the claims of this group in the same commit. */
+    private void putWithClaims(List<Write> together, PartitionGroup group) {
+        int claimBytes = claims.maxBytes(group);
+        closeUnlessRoomFor(together.size() + 1, sizeBytes(together) + claimBytes);
+        if (!claims.isOpen(group)) {
+            reservedWrites++;
+            bytes += claimBytes;
+        }
+        writes.addAll(together);
+        bytes += sizeBytes(together);
+    }
+
+    private static int sizeBytes(List<Write> together) {
         int size = 0;
         for (Write write : together) {
             size += write.sizeBytes();
         }
-        boolean fits = writes.size() + together.size() <= WriteLimits.MAX_COMMIT_WRITES
-                && bytes + size <= WriteLimits.MAX_COMMIT_BYTES;
-        if (!fits) {
+        return size;
+    }
+
+    private void closeUnlessRoomFor(int count, int size) {
+        if (writes.size() + reservedWrites + count > WriteLimits.MAX_COMMIT_WRITES
+                || bytes + size > WriteLimits.MAX_COMMIT_BYTES) {
             close();
         }
-        writes.addAll(together);
-        bytes += size;
     }
 
     private void close() {
@@ -162,7 +208,16 @@ final class Commits implements Iterator<Commit> {
 
     private void close(boolean endsPortion) {
         boolean followersOnly = !writes.isEmpty() && followerWrites == writes.size();
-        add(new Commit(writes, notifications.of(partitions.build(), deletionsBegun), followersOnly, endsPortion));
+        List<Write> claimWrites = claims.close();
+        boolean overwritesClaims = !claimWrites.stream().allMatch(Write.Create.class::isInstance);
+        writes.addAll(claimWrites);
+        add(new Commit(
+                writes,
+                notifications.of(partitions.build(), deletionsBegun),
+                followersOnly,
+                endsPortion,
+                overwritesClaims));
+        reservedWrites = 0;
         writes = new ArrayList<>();
         deletionsBegun = new ArrayList<>();
         bytes = 0;

@@ -3,13 +3,13 @@ package io.regent.controller;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.Collection;
-import java.util.Set;
 
 /**
  * Configurations were changed under {@code /config}: the image learns them, and where unclean elections have become
- * allowed, partitions that wait for a leader get one at once, as in Kafka. Pure.
+ * allowed, partitions that wait for a leader get one, as in Kafka. Replicas stop being eligible where {@code min.insync.replicas} falls. Pure.
  */
 final class ConfigUpdates {
 
@@ -37,14 +37,17 @@ final class ConfigUpdates {
 
     /** What {@code /config/brokers} sets for this node is now this. */
     Decision brokerObserved(ClusterImage now, Event.BrokerConfigObserved event) {
-        ClusterImage asZooKeeperHolds =
-                now.edit().setBrokerConfig(event.config()).image();
+        ClusterImage asZooKeeperHolds = now.edit()
+                .setBrokerConfig(event.config())
+                .setMinIsrOverrides(event.minIsr())
+                .image();
         return electWhereAllowed(now, asZooKeeperHolds, now.topicNames());
     }
 
     private Decision electWhereAllowed(ClusterImage before, ClusterImage now, Collection<String> topics) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        PartitionStateDecider decider = new PartitionStateDecider(builder, settings, Set.of());
+        PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
+        now.partitionsWithClaims().forEach(partition -> dropEligibleIfLowered(builder, before, now, partition));
         for (String name : topics.stream().sorted().toList()) {
             boolean becameAllowed = UncleanElection.isAllowed(now, name, settings)
                     && !UncleanElection.isAllowed(before, name, settings);
@@ -56,5 +59,16 @@ final class ConfigUpdates {
             }
         }
         return builder.build();
+    }
+
+    /** Also without a leader: the last one may have seen the change before the controller did, and acknowledged records alone. */
+    private static void dropEligibleIfLowered(
+            DecisionBuilder builder, ClusterImage before, ClusterImage now, PartitionId partition) {
+        boolean isLowered = now.state(partition).isr().stream()
+                .anyMatch(id -> MinIsr.on(id, partition.topic(), now, now.knownBrokers())
+                        < MinIsr.on(id, partition.topic(), before, now.knownBrokers()));
+        if (isLowered) {
+            builder.edit().setClaims(partition, now.claims(partition).withEligible(Replicas.NONE));
+        }
     }
 }

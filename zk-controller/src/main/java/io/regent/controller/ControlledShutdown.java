@@ -74,7 +74,9 @@ final class ControlledShutdown {
             Optional<LeaderElection.Result> other = LeaderElection.controlledShutdown(
                     builder.assignment(partition).replicas(), state, eligible);
             other.ifPresent(result -> builder.elect(partition, result));
-        } else if (state.isr().contains(brokerId) && state.isr().size() > 1) {
+        } else if (state.hasLeader()
+                && state.isr().contains(brokerId)
+                && state.isr().size() > 1) {
             builder.elect(
                     partition,
                     new LeaderElection.Result(

@@ -27,6 +27,7 @@ public final class Controller {
     private final ConfigUpdates configUpdates;
     private final ProducerIdBlocks producerIds;
     private final Features features;
+    private final QueryAnswers queryAnswers;
 
     /** @param term under whose controller epoch it decides */
     public Controller(ControllerSettings settings, Term term) {
@@ -51,6 +52,7 @@ public final class Controller {
         this.configUpdates = new ConfigUpdates(settings, term);
         this.producerIds = new ProducerIdBlocks(term, unregistered);
         this.features = new Features(settings, term);
+        this.queryAnswers = new QueryAnswers(settings, term);
     }
 
     /** The term under whose controller epoch it decides. */
@@ -75,8 +77,9 @@ public final class Controller {
             case Event.BrokerConfigObserved config -> configUpdates.brokerObserved(now, config);
             case Event.ProducerIdsObserved ids -> producerIds.observed(now, ids);
             case Event.FeaturesObserved observed -> features.observed(now, observed);
-            case Event.LogEndsAnswered answered -> new DecisionBuilder(now, term).build();
-            case Event.SettingsAnswered answered -> new DecisionBuilder(now, term).build();
+            case Event.LogEndsAnswered answered -> queryAnswers.logEnds(now, answered);
+            case Event.SettingsAnswered answered -> queryAnswers.settings(now, answered);
+            case Event.ComparisonsTimedOut timedOut -> queryAnswers.timedOut(now, timedOut);
             case Event.RebalanceDue due -> elections.rebalance(now);
             case ControllerRequests.CreateTopics request -> topicCreation.requested(now, request);
             case ControllerRequests.CreatePartitions request -> partitionCreation.requested(now, request);

@@ -12,6 +12,7 @@ import io.regent.metadata.FinalizedFeatures;
  * @param imbalancePercentage {@code leader.imbalance.per.broker.percentage}: above it, an automatic preferred election
  *     moves leaders back
  * @param features what {@code /feature} holds under {@code inter.broker.protocol.version} where no feature is finalized
+ * @param recoveryTimeoutMs {@code regent.leader.recovery.timeout.ms}: how long an election by the longest log waits for a replica
  */
 public record ControllerSettings(
         boolean uncleanElection,
@@ -19,7 +20,29 @@ public record ControllerSettings(
         short defaultReplicationFactor,
         boolean topicDeletion,
         int imbalancePercentage,
-        FinalizedFeatures features) {
+        FinalizedFeatures features,
+        long recoveryTimeoutMs) {
+
+    /** Long enough for a broker to restart, and for the session of a Kafka broker to end before that. */
+    public static final long DEFAULT_RECOVERY_TIMEOUT_MS = 30_000;
+
+    /** Kafka's settings, and the default of Regent's own. */
+    public ControllerSettings(
+            boolean uncleanElection,
+            int defaultPartitions,
+            short defaultReplicationFactor,
+            boolean topicDeletion,
+            int imbalancePercentage,
+            FinalizedFeatures features) {
+        this(
+                uncleanElection,
+                defaultPartitions,
+                defaultReplicationFactor,
+                topicDeletion,
+                imbalancePercentage,
+                features,
+                DEFAULT_RECOVERY_TIMEOUT_MS);
+    }
 
     /** Kafka's own defaults. */
     public static final ControllerSettings DEFAULTS = new ControllerSettings(

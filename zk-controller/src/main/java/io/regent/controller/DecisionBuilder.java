@@ -1,21 +1,28 @@
 package io.regent.controller;
 
 import io.regent.metadata.Assignment;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.LogComparison;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ReassignmentOrders;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
  * Builds the decision of one step: the next image, and the reasons for its changes. However often a partition is decided in
@@ -30,6 +37,13 @@ final class DecisionBuilder {
     private final SortedSet<Integer> questioned = new TreeSet<>();
     private final List<ReadZnode> consumed = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final WarningList partitionWarnings = new WarningList();
+    private final SortedSet<Integer> restarted = new TreeSet<>();
+    private final SortedSet<Integer> settingsQueries = new TreeSet<>();
+    private final SortedMap<Integer, SortedSet<PartitionId>> logEndQueries = new TreeMap<>();
+
+    /** Whether a comparison has begun to wait, for absent replicas or for responses. */
+    private boolean needsTimeout;
 
     DecisionBuilder(ClusterImage base, Term term) {
         this.editor = base.edit();
@@ -60,15 +74,111 @@ final class DecisionBuilder {
         PartitionState after = before.exists()
                 ? before.elect(result.leader(), result.isr(), result.recovery(), term.epoch())
                 : PartitionState.first(result.leader(), result.isr(), term.epoch());
-        editor.setState(partition, after);
+        setState(partition, after);
+        if (after.hasLeader()) {
+            endComparison(partition);
+        }
         changes.add(new Decision.Change(partition, result.reason()));
     }
 
     /** Sets an ISR that the leader requested: the leader epoch stays. */
     void changeIsr(PartitionId partition, Replicas isr, LeaderRecovery recovery) {
         PartitionState after = editor.state(partition).withIsr(isr, recovery, term.epoch());
-        editor.setState(partition, after);
+        setState(partition, after);
         changes.add(new Decision.Change(partition, Reason.ISR_CHANGED));
+    }
+
+    private void setState(PartitionId partition, PartitionState after) {
+        Replicas left = editor.state(partition).isr().without(after.isr());
+        editor.setState(partition, after);
+        updateClaims(partition, after, left);
+    }
+
+    LeaderClaims claims(PartitionId partition) {
+        return editor.claims(partition);
+    }
+
+    /** Drops the claims of the partition that no longer hold, as after a change of {@code min.insync.replicas}. */
+    void checkClaims(PartitionId partition) {
+        if (!claims(partition).isEmpty() && state(partition).exists()) {
+            updateClaims(partition, state(partition), Replicas.NONE);
+        }
+    }
+
+    /** Without a leader nothing is acknowledged, so the claims stay as they are. */
+    private void updateClaims(PartitionId partition, PartitionState state, Replicas left) {
+        LeaderClaims claims = claims(partition);
+        if (!state.hasLeader() || (left.isEmpty() && claims.isEmpty())) {
+            return;
+        }
+        Replicas replicas = assignment(partition).replicas();
+        int minIsr = Math.min(
+                replicas.size(), MinIsr.on(state.leader(), partition.topic(), editor.base(), editor.knownBrokers()));
+        if (claims.isEmpty() && state.isr().size() >= minIsr) {
+            return;
+        }
+        IntPredicate keepsLog = id -> replicas.contains(id) && !editor.isReplicaOffline(id, partition);
+        editor.setClaims(partition, ClaimRules.afterChange(claims, state, left, minIsr, keepsLog, editor::isSuspected));
+    }
+
+    /** Replaces the known brokers, as those of this term. */
+    void setKnownBrokers(SortedMap<Integer, KnownBrokers.Entry> entries) {
+        editor.setKnownBrokers(new KnownBrokers(term.epoch(), entries));
+    }
+
+    /** This step handles a restart of the broker. */
+    void restarted(int brokerId) {
+        restarted.add(brokerId);
+    }
+
+    /** The time of this step for log comparisons. */
+    long tick() {
+        return editor.base().comparisons().tick() + 1;
+    }
+
+    /** Stores the progress of a comparison that is not finished. */
+    void continueComparison(PartitionId partition, LogComparison comparison) {
+        needsTimeout |= comparison.sinceTick() == tick();
+        editor.setComparisons(editor.comparisons().with(partition, comparison).at(tick()));
+    }
+
+    void endComparison(PartitionId partition) {
+        if (!editor.comparisons().running().isEmpty()) {
+            editor.setComparisons(editor.comparisons().without(partition));
+        }
+    }
+
+    /** Has a live broker report where its log of the partition ends. */
+    void queryLogEnd(int brokerId, PartitionId partition) {
+        needsTimeout = true;
+        logEndQueries.computeIfAbsent(brokerId, id -> new TreeSet<>()).add(partition);
+    }
+
+    /** Has a live broker report its settings. */
+    void querySettings(int brokerId) {
+        settingsQueries.add(brokerId);
+    }
+
+    /** Queries the settings of each live broker whose settings are not known. */
+    void queryUnknownSettings(Collection<BrokerRegistration> live) {
+        live.stream()
+                .map(BrokerRegistration::id)
+                .filter(id -> editor.knownBrokers().minIsr(id) == KnownBrokers.UNKNOWN_MIN_ISR)
+                .forEach(this::querySettings);
+    }
+
+    private List<BrokerQuery> queries() {
+        List<BrokerQuery> queries = new ArrayList<>();
+        logEndQueries.forEach((id, partitions) -> {
+            SortedMap<PartitionId, Integer> leaderEpochs = new TreeMap<>();
+            partitions.forEach(
+                    partition -> leaderEpochs.put(partition, state(partition).leaderEpoch()));
+            queries.add(
+                    new BrokerQuery.LogEnds(id, editor.broker(id).orElseThrow().epoch(), tick(), leaderEpochs));
+        });
+        settingsQueries.forEach(id ->
+                editor.broker(id).ifPresent(broker -> queries.add(new BrokerQuery.Settings(id, broker.epoch()))));
+        return queries;
     }
 
     /** Marks a partition as touched though its state stays, as something must be sent to a broker about it. */
@@ -95,6 +205,11 @@ final class DecisionBuilder {
     /** Adds a line to the log. */
     void warn(String warning) {
         warnings.add(warning);
+    }
+
+    /** Adds a line to the log, unless this step has many about partitions already. */
+    void warnOfPartition(String warning) {
+        partitionWarnings.add(warning);
     }
 
     /**
@@ -134,7 +249,10 @@ final class DecisionBuilder {
 
     private Decision build(Optional<ControllerResponse> answer, boolean beginsTerm) {
         dropSettledOrders();
-        FollowUps notices = new FollowUps(learned.build(), questioned, consumed, warnings);
+        partitionWarnings.addTo(this);
+        OptionalLong timeoutTick = needsTimeout ? OptionalLong.of(tick()) : OptionalLong.empty();
+        FollowUps notices =
+                new FollowUps(learned.build(), questioned, queries(), timeoutTick, restarted, consumed, warnings);
         return new Decision(editor.delta(), changes, answer, beginsTerm, notices);
     }
 }

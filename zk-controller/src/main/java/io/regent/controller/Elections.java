@@ -6,11 +6,9 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,7 +28,7 @@ final class Elections {
     /** A client requested elections (KIP-183, KIP-460). */
     Decision requested(ClusterImage now, ControllerRequests.ElectLeaders request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        PartitionStateDecider decider = new PartitionStateDecider(builder, settings, Set.of());
+        PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         SortedMap<PartitionId, Outcome> results = new TreeMap<>();
         Consumer<PartitionId> elect = partition -> {
             Outcome outcome = check(now, partition);
@@ -96,32 +94,41 @@ final class Elections {
                                 + " is offline, shutting down or not in the ISR " + state.isr() + ".");
     }
 
-    private static Outcome electUnclean(
+    /** OK stands for a comparison of logs that still runs, too; see {@link PendingElections}. */
+    private Outcome electUnclean(
             DecisionBuilder builder, ClusterImage now, PartitionId partition, PartitionStateDecider decider) {
         PartitionState state = now.state(partition);
         if (state.hasLeader() && now.isLive(state.leader())) {
             return Outcome.refused(ErrorCode.ELECTION_NOT_NEEDED, "Broker " + state.leader() + " leads.");
         }
-        Replicas replicas = now.assignment(partition).replicas();
-        if (state.exists()) {
-            decider.elect(partition, replicas, state, () -> true);
+        decider.decide(partition);
+        if (state.exists() && !builder.state(partition).hasLeader()) {
+            LongestLogElection election = new LongestLogElection(builder, now, settings, partition);
+            if (!election.suspects().isEmpty()) {
+                return Outcome.refused(
+                        ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
+                        "Brokers " + election.suspects()
+                                + " have all records and may be alive. Try again when their ZooKeeper sessions have ended.");
+            }
+            election.advance(true);
             // The new leader may be all that a reassignment waited for.
             decider.progress(partition);
-        } else {
-            decider.decide(partition);
         }
         return builder.state(partition).hasLeader()
+                        || builder.edit().comparisons().of(partition).isPresent()
                 ? Outcome.OK
-                : Outcome.refused(
-                        ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                        "None of the replicas " + replicas + " is available.");
+                : PendingElections.nobodyAvailable(now, partition);
     }
 
     private static Optional<LeaderElection.Result> preferred(
             ClusterImage now, PartitionId partition, Assignment assignment) {
         PartitionState state = now.state(partition);
         return state.exists()
-                ? LeaderElection.preferred(assignment.replicas(), state, id -> now.isReplicaEligible(id, partition))
+                ? LeaderElection.preferred(
+                        assignment.replicas(),
+                        state,
+                        id -> now.isReplicaEligible(id, partition)
+                                && !now.claims(partition).doubtful().contains(id))
                 : Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
@@ -34,8 +35,15 @@ public sealed interface Event {
      *
      * @param newIds an id, chosen at the edge, for each topic that lacks one
      */
-    record ClusterLoaded(ClusterImage loaded, SortedMap<String, TopicId> newIds) implements Event {
-        /** The beginning of a term over topics that all have their ids. */
+    record ClusterLoaded(ClusterImage loaded, SortedMap<String, TopicId> newIds, StoredHistory history)
+            implements Event {
+
+        /** The beginning of a term that knows nothing of earlier ones. */
+        public ClusterLoaded(ClusterImage loaded, SortedMap<String, TopicId> newIds) {
+            this(loaded, newIds, StoredHistory.NONE);
+        }
+
+        /** The same over topics that all have their ids. */
         public ClusterLoaded(ClusterImage loaded) {
             this(loaded, Collections.emptySortedMap());
         }
@@ -228,14 +236,21 @@ public sealed interface Event {
         }
     }
 
-    /** What {@code /config/brokers} sets for this node: its own entries over those for all brokers. */
-    record BrokerConfigObserved(Map<String, String> config) implements Event {}
+    /**
+     * What {@code /config/brokers} holds.
+     *
+     * @param config for this node: its own entries over those for all brokers
+     */
+    record BrokerConfigObserved(Map<String, String> config, MinIsrOverrides minIsr) implements Event {}
 
     /** What {@code /latest_producer_id_block} holds. */
     record ProducerIdsObserved(ZnodeCopy<ProducerIdBlock> last) implements Event {}
 
     /** What {@code /feature} holds. */
     record FeaturesObserved(ZnodeCopy<FinalizedFeatures> features) implements Event {}
+
+    /** The waits of log comparisons that began at this tick or before are over. See {@link FollowUps#timeoutTick}. */
+    record ComparisonsTimedOut(long tick) implements Event {}
 
     /** It is time to see whether leaders should move back to preferred replicas. */
     record RebalanceDue() implements Event {}

@@ -12,7 +12,6 @@ import io.regent.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * AlterPartition (KIP-497): leaders request another ISR. The checks, their order and their codes are those of Kafka's
@@ -31,10 +30,7 @@ final class IsrChangeRequests {
 
     Decision requested(ClusterImage now, ControllerRequests.AlterPartition request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        boolean isRegistered = now.broker(request.brokerId())
-                .filter(b -> b.epoch() == request.brokerEpoch())
-                .isPresent();
-        if (!isRegistered) {
+        if (!now.isLive(request.brokerId(), request.brokerEpoch())) {
             return refusedWhole(
                     builder,
                     request,
@@ -43,7 +39,7 @@ final class IsrChangeRequests {
                             "Broker " + request.brokerId() + " is not registered with epoch " + request.brokerEpoch()
                                     + "."));
         }
-        PartitionStateDecider decider = new PartitionStateDecider(builder, settings, Set.of());
+        PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         List<ControllerResponse.AlteredPartition> results = new ArrayList<>();
         for (PartitionChange change : request.partitions()) {
             results.add(alter(builder, decider, now, request.brokerId(), change));
@@ -92,9 +88,11 @@ final class IsrChangeRequests {
             }
         });
         DecisionBuilder builder = new DecisionBuilder(editor.image(), term);
-        PartitionStateDecider decider = new PartitionStateDecider(builder, settings, Set.of());
+        PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         learned.build().forEach(partition -> {
             builder.announceState(partition);
+            // The ISR may have been large enough for a while.
+            builder.edit().setClaims(partition, builder.claims(partition).withEligible(Replicas.NONE));
             decider.decide(partition);
         });
         event.notifications().forEach(builder::deleteZnode);
@@ -203,10 +201,7 @@ final class IsrChangeRequests {
      */
     private static boolean isRegisteredAs(ClusterImage now, int brokerId, PartitionChange change) {
         Long epoch = change.brokerEpochs().get(brokerId);
-        return epoch == null
-                || now.broker(brokerId)
-                        .filter(broker -> broker.epoch() == epoch)
-                        .isPresent();
+        return epoch == null || now.isLive(brokerId, epoch);
     }
 
     private static Outcome checkChange(

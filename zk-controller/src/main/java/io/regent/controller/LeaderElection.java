@@ -29,12 +29,6 @@ final class LeaderElection {
         return firstOf(replicas, isr::contains).map(leader -> new Result(leader, isr, state.recovery(), reason));
     }
 
-    /** Any live replica, alone in the ISR: it must recover, and what only others had is lost (KIP-704). */
-    static Optional<Result> unclean(Replicas replicas, IntPredicate eligible) {
-        return firstOf(replicas, eligible)
-                .map(leader -> new Result(leader, Replicas.of(leader), LeaderRecovery.RECOVERING, Reason.UNCLEAN));
-    }
-
     /** The preferred replica, when it may lead and is in sync; the ISR stays. */
     static Optional<Result> preferred(Replicas replicas, PartitionState state, IntPredicate eligible) {
         int preferred = replicas.get(0);
@@ -59,15 +53,10 @@ final class LeaderElection {
         return clean(replicas, state, eligible).map(r -> new Result(r.leader(), r.isr(), r.recovery(), reason));
     }
 
-    /**
-     * No leader. Members that are online stay in the ISR. When none is, all stay: each has every committed record, so
-     * the first to return may lead.
-     */
-    static Result nobody(Replicas replicas, PartitionState state, IntPredicate online) {
+    /** No leader. The ISR stays, as each of its members had every committed record. */
+    static Result nobody(Replicas replicas, PartitionState state) {
         Replicas members = state.isr().filter(replicas::contains);
-        Replicas there = members.filter(online);
-        Replicas all = members.isEmpty() ? state.isr() : members;
-        Replicas isr = there.isEmpty() ? all : there;
+        Replicas isr = members.isEmpty() ? state.isr() : members;
         return new Result(PartitionState.NO_LEADER, isr, state.recovery(), Reason.NO_ELIGIBLE_REPLICA);
     }
 

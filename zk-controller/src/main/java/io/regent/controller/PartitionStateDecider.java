@@ -1,7 +1,9 @@
 package io.regent.controller;
 
 import io.regent.metadata.Assignment;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
@@ -10,7 +12,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /**
@@ -22,41 +23,57 @@ final class PartitionStateDecider {
     private final DecisionBuilder builder;
     private final ControllerSettings settings;
     private final ClusterImage image;
-    private final Set<Integer> bounced;
+    private final Restarts restarts;
     /** In-sync lists whose members are all online, and the replicas among which they are. */
     private final Map<Replicas, Replicas> onlineIsrs = new HashMap<>();
 
+    /** Begins with the image that the builder has, in a step in which no broker has restarted. */
+    PartitionStateDecider(DecisionBuilder builder, ControllerSettings settings) {
+        this(builder, settings, Restarts.NONE);
+    }
+
     /**
-     * Begins with the image that the builder has.
-     *
-     * @param bounced live brokers that restarted since the image before: they lose their leaders and their places in ISRs,
-     *     but may lead where no other replica can
+     * @param restarts these brokers lose their leaders and their places in ISRs. After a clean stop they may lead where no other
+     *     member of the ISR can
      */
-    PartitionStateDecider(DecisionBuilder builder, ControllerSettings settings, Set<Integer> bounced) {
+    PartitionStateDecider(DecisionBuilder builder, ControllerSettings settings, Restarts restarts) {
         this.builder = builder;
         this.settings = settings;
         this.image = builder.image();
-        this.bounced = bounced;
+        this.restarts = restarts;
     }
 
     /** Decides one partition. Skips those that need nothing, and topics that are being deleted. */
     void decide(PartitionId partition) {
         Replicas replicas = builder.assignment(partition).replicas();
         if (replicas.isEmpty() || image.isBeingDeleted(partition.topic())) {
+            builder.endComparison(partition);
             return;
         }
         PartitionState state = builder.state(partition);
         if (state.isUnreadable()) {
             return;
         }
+        builder.checkClaims(partition);
         if (!state.exists()) {
             LeaderElection.first(replicas, eligible(partition)).ifPresent(first -> builder.elect(partition, first));
         } else if (isLeaderOnline(partition, replicas, state)) {
             shrinkIsr(partition, replicas, state);
         } else {
-            elect(partition, replicas, state, () -> isUncleanAllowed(partition.topic()));
+            elect(partition, replicas, state);
         }
         progress(partition);
+        confirmLeader(partition);
+    }
+
+    /** Claims that stand only until the leader has responded need a request to it. */
+    private void confirmLeader(PartitionId partition) {
+        LeaderClaims claims = builder.claims(partition);
+        if (!claims.isEmpty()
+                && builder.state(partition).hasLeader()
+                && !claims.equals(ClaimRules.afterLeaderResponded(claims, image::isSuspected))) {
+            builder.querySettings(builder.state(partition).leader());
+        }
     }
 
     /**
@@ -70,7 +87,10 @@ final class PartitionStateDecider {
                 && state.exists()
                 && state.isr().contains(state.leader())
                 && !assignment.isReassigning()
-                && isOnline(state.isr(), assignment.replicas());
+                && isOnline(state.isr(), assignment.replicas())
+                && (!image.hasClaims()
+                        || image.claims(new PartitionId(topic.name(), partition))
+                                .isEmpty());
     }
 
     /** Whether all of the ISR are replicas, and online; computed once for each of the few different lists. */
@@ -80,7 +100,8 @@ final class PartitionStateDecider {
         }
         boolean online = !image.hasFailedLogDirectory()
                 && replicas.containsAll(isr)
-                && isr.stream().allMatch(id -> image.isLive(id) && !bounced.contains(id));
+                && isr.stream().allMatch(image::isLive)
+                && replicas.stream().noneMatch(restarts::mayInclude);
         if (online) {
             onlineIsrs.put(isr, replicas);
         }
@@ -115,10 +136,8 @@ final class PartitionStateDecider {
             return;
         }
         Reason reason = next.isReassigning() ? Reason.REASSIGNING : Reason.REASSIGNED;
-        LeaderElection.reassigned(replicas, state, eligible(partition), online(partition), reason)
-                .ifPresentOrElse(
-                        result -> builder.elect(partition, result),
-                        () -> elect(partition, replicas, state, () -> isUncleanAllowed(partition.topic())));
+        LeaderElection.reassigned(replicas, state, trusted(partition), online(partition), reason)
+                .ifPresentOrElse(result -> builder.elect(partition, result), () -> elect(partition, replicas, state));
     }
 
     /** The replicas that must be stopped when only these are left: a registered broker may go on to lead in an old epoch. */
@@ -138,6 +157,7 @@ final class PartitionStateDecider {
         Replicas target = assignment.target();
         return state.exists()
                 && state.isr().containsAll(target)
+                && target.stream().noneMatch(builder.claims(partition).doubtful()::contains)
                 && target.stream().anyMatch(eligible(partition));
     }
 
@@ -168,27 +188,21 @@ final class PartitionStateDecider {
         }
     }
 
-    /**
-     * Elects a leader for a partition that has none, or marks that there is none.
-     *
-     * @param uncleanAllowed evaluated where no member of the ISR can lead
-     */
-    void elect(PartitionId partition, Replicas replicas, PartitionState state, BooleanSupplier uncleanAllowed) {
-        IntPredicate eligible = eligible(partition);
+    /** Elects a leader from the ISR. If there is none, the partition has no leader until its logs are compared. */
+    private void elect(PartitionId partition, Replicas replicas, PartitionState state) {
+        IntPredicate trusted = trusted(partition);
         Optional<LeaderElection.Result> elected = LeaderElection.clean(
-                        replicas, state, id -> eligible.test(id) && !bounced.contains(id))
-                // A clean leader that has just restarted is better than an unclean one.
-                .or(() -> LeaderElection.clean(replicas, state, eligible))
-                .or(() ->
-                        uncleanAllowed.getAsBoolean() ? LeaderElection.unclean(replicas, eligible) : Optional.empty());
+                        replicas, state, id -> trusted.test(id) && !restarts.includes(id, partition))
+                .or(() -> LeaderElection.clean(replicas, state, trusted));
         if (elected.isPresent()) {
             builder.elect(partition, elected.get());
             return;
         }
-        LeaderElection.Result nobody = LeaderElection.nobody(replicas, state, online(partition));
+        LeaderElection.Result nobody = LeaderElection.nobody(replicas, state);
         if (state.hasLeader() || !nobody.isr().equals(state.isr())) {
             builder.elect(partition, nobody);
         }
+        new LongestLogElection(builder, image, settings, partition).advance(false);
     }
 
     private boolean isLeaderOnline(PartitionId partition, Replicas replicas, PartitionState state) {
@@ -205,16 +219,38 @@ final class PartitionStateDecider {
         if (!isr.equals(state.isr())) {
             Reason reason = members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_MENDED;
             builder.elect(partition, new LeaderElection.Result(state.leader(), isr, state.recovery(), reason));
+        } else if (mayAddRestarted(partition, replicas, state)) {
+            builder.elect(
+                    partition,
+                    new LeaderElection.Result(state.leader(), isr, state.recovery(), Reason.FOLLOWER_RESTARTED));
         }
     }
 
-    private boolean isUncleanAllowed(String topic) {
-        return UncleanElection.isAllowed(image, topic, settings);
+    /**
+     * Whether the leader's request to add a follower may still be on its way although the follower has lost records since. Regent's
+     * leaders name broker epochs in it (KIP-903); Kafka's do not in ZooKeeper mode.
+     */
+    private boolean mayAddRestarted(PartitionId partition, Replicas replicas, PartitionState state) {
+        return replicas.size() > state.isr().size()
+                && replicas.stream()
+                        .anyMatch(id ->
+                                !state.isr().contains(id) && restarts.includesUnclean(id, partition) && isRegent(id))
+                && !isRegent(state.leader());
+    }
+
+    private boolean isRegent(int brokerId) {
+        return image.broker(brokerId).flatMap(BrokerRegistration::mark).isPresent();
     }
 
     /** Whether a replica is online and its broker has not restarted. */
     private IntPredicate online(PartitionId partition) {
-        return id -> image.isReplicaOnline(id, partition) && !bounced.contains(id);
+        return id -> image.isReplicaOnline(id, partition) && !restarts.includes(id, partition);
+    }
+
+    /** Whether a replica may lead if it is in the ISR. */
+    private IntPredicate trusted(PartitionId partition) {
+        Replicas doubtful = builder.claims(partition).doubtful();
+        return id -> image.isReplicaEligible(id, partition) && !doubtful.contains(id);
     }
 
     private IntPredicate eligible(PartitionId partition) {

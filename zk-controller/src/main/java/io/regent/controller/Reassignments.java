@@ -10,7 +10,6 @@ import io.regent.metadata.znode.ReassignPartitionsZnode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -41,7 +40,7 @@ final class Reassignments {
     /** A client requested reassignments, or to cancel some. They replace those that run. */
     Decision requested(ClusterImage now, ControllerRequests.AlterReassignments request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        Step step = new Step(new PartitionStateDecider(builder, settings, Set.of()), now);
+        Step step = new Step(new PartitionStateDecider(builder, settings), now);
         SortedMap<PartitionId, Outcome> results = new TreeMap<>();
         request.targets().forEach((partition, target) -> results.put(partition, step.alter(partition, target)));
         return builder.build(new ControllerResponse.ReassignmentsAltered(results));
@@ -71,7 +70,7 @@ final class Reassignments {
         ClusterImage asZooKeeperHolds =
                 now.edit().setReassignmentOrders(event.orders()).image();
         DecisionBuilder builder = new DecisionBuilder(asZooKeeperHolds, term);
-        startOrdered(builder, new PartitionStateDecider(builder, settings, Set.of()), asZooKeeperHolds);
+        startOrdered(builder, new PartitionStateDecider(builder, settings), asZooKeeperHolds);
         return builder.build();
     }
 
@@ -178,6 +177,12 @@ final class Reassignments {
             // As in KRaft: all replicas that have every acknowledged record would be removed.
             return invalid("None of the replicas " + next.replicas() + " is in the ISR " + state.isr()
                     + ": acknowledged records would be lost.");
+        }
+        Replicas removed = state.isr().without(next.replicas());
+        Replicas kept = state.isr().without(removed);
+        if (!removed.isEmpty() && now.claims(partition).doubtful().containsAll(kept) && state.exists()) {
+            return invalid("The replicas " + kept + " did not stop cleanly, so the replicas " + removed
+                    + " may have acknowledged records that they lack. Wait until " + partition + " has a leader.");
         }
         return Outcome.OK;
     }

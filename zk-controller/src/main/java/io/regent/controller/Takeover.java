@@ -5,11 +5,10 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
-import java.util.Set;
 
 /**
- * The first step of a term: it decides whatever the former term left undone, or what happened between the two, from the loaded
- * image alone. Pure.
+ * The first step of a term: it decides whatever the former term left undone, or what happened between the two, from what was
+ * loaded alone. Pure.
  */
 final class Takeover {
 
@@ -24,12 +23,16 @@ final class Takeover {
     }
 
     Decision begin(Event.ClusterLoaded event) {
-        ClusterImage loaded = event.loaded();
+        ClusterImage loaded = event.history().addTo(event.loaded());
         DecisionBuilder builder = new DecisionBuilder(loaded, term);
         TopicDeletions.settleLoaded(builder, loaded, settings);
         event.newIds().forEach((name, id) -> giveId(builder, name, id));
         Features.settleLoaded(builder, loaded, settings);
-        PartitionStateDecider decider = new PartitionStateDecider(builder, settings, Set.of());
+        event.history().removeOutdated(builder, loaded);
+        Restarts restarts = Restarts.atTakeover(loaded, event.history().stateZxids());
+        restarts.handle(builder, builder.image());
+        builder.queryUnknownSettings(loaded.brokers().values());
+        PartitionStateDecider decider = new PartitionStateDecider(builder, settings, restarts);
         Reassignments.startOrdered(builder, decider, loaded);
         ClusterImage begun = builder.image();
         for (String name : begun.topicNames()) {

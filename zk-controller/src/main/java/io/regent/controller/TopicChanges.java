@@ -10,7 +10,6 @@ import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Handles topics' znodes that were not written by this controller: older tools create and expand topics in this way, and
@@ -50,7 +49,7 @@ final class TopicChanges {
                             + ": somebody else has created it again while the former one was being"
                             + " deleted; the new one stays, and any order to delete it must be given again");
                 });
-        PartitionStateDecider decider = new PartitionStateDecider(builder, settings, Set.of());
+        PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         event.topics().forEach(seen -> decide(builder, decider, now, seen));
         return builder.build();
     }
@@ -114,6 +113,7 @@ final class TopicChanges {
         switch (kind(now, seen)) {
             case CREATED, REPLACED -> {
                 TopicImage found = seen.found().orElseThrow();
+                builder.edit().removeClaims(found.name());
                 if (!found.id().isPresent() && !seen.isUnreadable()) {
                     builder.edit().setTopicId(found.name(), seen.newId());
                 }
@@ -129,7 +129,7 @@ final class TopicChanges {
             case GONE -> {
                 builder.warn("topic " + seen.name() + ": somebody else removed its znode; it is forgotten");
                 // What is left to do for its deletion is to remove the marker.
-                builder.edit().removeDeletion(seen.name());
+                builder.edit().removeClaims(seen.name()).removeDeletion(seen.name());
             }
             case NONE -> {}
         }

@@ -162,7 +162,10 @@ final class TopicDeletions {
     }
 
     private static void end(DecisionBuilder builder, TopicImage topic, TopicDeletion progress) {
-        builder.edit().removeTopic(topic.name()).putDeletion(topic.name(), progress.done(topic.id()));
+        builder.edit()
+                .removeClaims(topic.name())
+                .removeTopic(topic.name())
+                .putDeletion(topic.name(), progress.done(topic.id()));
     }
 
     /** Brokers went away: where a deletion waited only for replicas there that a reassignment had removed, it ends. */

@@ -20,7 +20,7 @@ final class WarningList {
     void addTo(DecisionBuilder builder) {
         named.forEach(builder::warn);
         if (count > MAX_NAMED) {
-            builder.warn("so it is with " + (count - MAX_NAMED) + " more");
+            builder.warn("the same applies to " + (count - MAX_NAMED) + " more");
         }
     }
 }

@@ -20,6 +20,9 @@ public sealed interface Write {
     /** What an operation takes in a multi besides its path and data: header, lengths, ACL, version. */
     int OVERHEAD_BYTES = 64;
 
+    /** An expected version that every znode has. */
+    int ANY_VERSION = -1;
+
     /** Creates a persistent znode that is not there. */
     record Create(String path, byte[] data) implements Write {
         @Override

@@ -2,6 +2,7 @@ package io.regent.controller;
 
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterDelta;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ReassignmentOrders;
@@ -10,6 +11,7 @@ import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.FeatureZnode;
+import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
@@ -17,6 +19,9 @@ import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** What ZooKeeper must hold after a step, topic by topic and partition by partition. Pure. */
@@ -118,6 +123,31 @@ final class ZnodeChanges {
         return List.of(after.targets()
                 .<Write>map(left -> new Write.Set(path, ReassignPartitionsZnode.encode(left), before.version()))
                 .orElseGet(() -> new Write.DeleteIfUnchanged(new ReadZnode(path, before.czxid(), before.version()))));
+    }
+
+    /**
+     * The known brokers, but these restarted ones as they were. It goes first, so that the next term can tell that the states after
+     * it were written by a controller that keeps this record.
+     */
+    static List<Write> ofKnownBrokersExcept(Set<Integer> restarted, ClusterDelta delta) {
+        KnownBrokers before = delta.before().knownBrokers();
+        KnownBrokers after = delta.after().knownBrokers();
+        SortedMap<Integer, KnownBrokers.Entry> entries = new TreeMap<>(after.brokers());
+        entries.keySet().removeAll(restarted);
+        restarted.forEach(id -> before.entry(id).ifPresent(entry -> entries.put(id, entry)));
+        KnownBrokers first = new KnownBrokers(after.controllerEpoch(), entries);
+        return first.equals(before) ? List.of() : of(first, delta);
+    }
+
+    /** The known brokers with the restarted ones. It goes after all states that the restarts change. */
+    static List<Write> ofRestarted(Set<Integer> restarted, ClusterDelta delta) {
+        return restarted.isEmpty() ? List.of() : of(delta.after().knownBrokers(), delta);
+    }
+
+    private static List<Write> of(KnownBrokers known, ClusterDelta delta) {
+        return delta.after().storesClaims()
+                ? List.of(new Write.Set(KnownBrokersZnode.PATH, KnownBrokersZnode.encode(known), Write.ANY_VERSION))
+                : List.of();
     }
 
     /** What {@code /latest_producer_id_block} and {@code /feature} must hold; nothing where they hold that already. */

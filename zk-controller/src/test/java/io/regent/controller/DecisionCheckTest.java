@@ -6,13 +6,11 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicDeletion;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,7 +122,7 @@ class DecisionCheckTest {
                 List.of(),
                 Optional.empty(),
                 false,
-                new FollowUps(PartitionSet.EMPTY, Collections.emptySortedSet(), List.of(), List.of()));
+                FollowUps.NONE);
         assertThat(DecisionCheck.violations(decision)).isEmpty();
     }
 }

@@ -13,6 +13,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
@@ -217,7 +218,9 @@ final class Scenario {
                         words.rest().stream().map(Integer::valueOf).collect(Collectors.toSet()));
             case "topic-config" ->
                 new Event.TopicConfigsObserved(new TreeMap<>(Map.of(words.second(), words.others())));
-            case "broker-config" -> new Event.BrokerConfigObserved(words.others());
+            case "broker-config" ->
+                new Event.BrokerConfigObserved(
+                        words.others(), new MinIsrOverrides(MinIsrOverrides.in(words.others()), Map.of()));
             case "producer-ids" -> new Event.ProducerIdsObserved(GivenCluster.producerIds(words));
             case "features" -> new Event.FeaturesObserved(GivenCluster.features(words));
             case "rebalance" -> new Event.RebalanceDue();

@@ -6,19 +6,21 @@ import io.regent.controller.ControllerResponse;
 import io.regent.controller.Decision;
 import io.regent.controller.DecisionCheck;
 import io.regent.controller.Event;
+import io.regent.controller.PendingElections;
 import io.regent.controller.Term;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
-import io.regent.metadata.TopicId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,6 +52,8 @@ final class ActiveTerm {
     private final LoopPorts ports;
     private final TermObserver observer;
     private final CommitQueue commits;
+    private final CommitQueue.Delays delays;
+    private final long recoveryTimeoutMs;
     private final StateChangeLog stateChangeLog;
     private final WarningThrottle warnings = new WarningThrottle();
 
@@ -66,6 +70,12 @@ final class ActiveTerm {
     /** The clients' futures by request number. */
     private final SortedMap<Long, CompletableFuture<ControllerResponse>> unanswered = new TreeMap<>();
 
+    /** The responses to ElectLeaders that wait for comparisons of logs, by request number. */
+    private final SortedMap<Long, PendingElections> elections = new TreeMap<>();
+
+    /** The last known registration of each live or suspected broker. */
+    private final Map<Integer, BrokerRegistration> registrations = new TreeMap<>();
+
     private ClusterImage image = ClusterImage.EMPTY;
     private boolean loaded;
     private int waitingRequests;
@@ -78,7 +88,15 @@ final class ActiveTerm {
      */
     private record Waiting(Event event, long request, long sinceMs) {}
 
-    ActiveTerm(Term term, Core core, LoopPorts ports, CommitQueue.Delays delays, TermObserver observer) {
+    ActiveTerm(
+            Term term,
+            Core core,
+            LoopPorts ports,
+            CommitQueue.Delays delays,
+            TermObserver observer,
+            long recoveryTimeoutMs) {
+        this.delays = delays;
+        this.recoveryTimeoutMs = recoveryTimeoutMs;
         this.term = term;
         this.core = core;
         this.ports = ports;
@@ -110,15 +128,29 @@ final class ActiveTerm {
     /**
      * Starts to decide, beginning with the loaded cluster.
      *
+     * @param loadedImage the stored one, without its suspected brokers among the live ones
      * @param producerIdFloor producer ids below this may have been handed out in an earlier term of this node
      */
-    void begin(ClusterImage loadedImage, SortedMap<String, TopicId> newIds, long producerIdFloor) {
+    void begin(ClusterImage loadedImage, StoreEvent.Loaded stored, long producerIdFloor) {
         Event.ClusterLoaded first = new Event.ClusterLoaded(
-                loadedImage.edit().raiseProducerIdFloor(producerIdFloor).image(), newIds);
+                loadedImage.edit().raiseProducerIdFloor(producerIdFloor).image(), stored.newIds(), stored.history());
+        registrations.putAll(stored.image().brokers());
         loaded = true;
         // So that the connections are made while the first decision is taken and written.
-        ports.link().setLiveBrokers(term, first.loaded().brokers().values());
+        setBrokers(first.loaded());
         waiting.addFirst(new Waiting(first, NO_REQUEST, ports.timers().nowMs()));
+    }
+
+    private void setBrokers(ClusterImage now) {
+        registrations.putAll(now.brokers());
+        registrations.keySet().removeIf(id -> !now.isRegistered(id));
+        ports.link()
+                .setSuspectedBrokers(
+                        term,
+                        registrations.values().stream()
+                                .filter(broker -> now.isSuspected(broker.id()))
+                                .toList());
+        ports.link().setLiveBrokers(term, now.brokers().values());
     }
 
     /** Queues an event. An event that contains the complete current state replaces an older one of its type that still waits. */
@@ -193,8 +225,10 @@ final class ActiveTerm {
         warnings.due(decision.followUps().warnings(), ports.timers().nowMs())
                 .forEach(warning -> LOG.warn("[{}] {}", term, warning));
         observer.decided(decision);
-        if (decision.beginsTerm() || !decision.delta().brokers().isEmpty()) {
-            ports.link().setLiveBrokers(term, image.brokers().values());
+        if (decision.beginsTerm()
+                || !decision.delta().brokers().isEmpty()
+                || !image.suspected().equals(decision.delta().before().suspected())) {
+            setBrokers(image);
         }
         if (decision.response().filter(ActiveTerm::isFinalRefusal).isPresent()) {
             commits.confirmTerm(() -> {});
@@ -277,6 +311,22 @@ final class ActiveTerm {
 
     private void durable(Waiting event, Decision decision, int chunks) {
         observer.durable(decision, chunks);
+        decision.followUps().queries().forEach(query -> ports.link().query(term, query));
+        decision.followUps()
+                .timeoutTick()
+                .ifPresent(tick -> delays.after(recoveryTimeoutMs, () -> add(new Event.ComparisonsTimedOut(tick))));
+        PendingElections.of(decision).ifPresent(pending -> elections.put(event.request(), pending));
+        if (!elections.containsKey(event.request())) {
+            respond(event, decision);
+        }
+        elections.entrySet().removeIf(each -> {
+            Optional<ControllerResponse> response = each.getValue().responseIn(decision.image());
+            response.ifPresent(done -> unanswered.remove(each.getKey()).complete(done));
+            return response.isPresent();
+        });
+    }
+
+    private void respond(Waiting event, Decision decision) {
         CompletableFuture<ControllerResponse> response = unanswered.remove(event.request());
         if (response != null) {
             decision.response()
@@ -322,6 +372,7 @@ final class ActiveTerm {
         ports.link().endTerm();
         List<CompletableFuture<ControllerResponse>> left = new ArrayList<>(unanswered.values());
         unanswered.clear();
+        elections.clear();
         waiting.clear();
         NotControllerException ended = new NotControllerException(
                 "broker " + term.controllerId() + " is not the controller any more: " + reason);

@@ -124,7 +124,7 @@ final class CommitQueue {
     void add(Iterator<Commit> commits, boolean afterAll, IntConsumer thenDurable) {
         unwritten = Iterators.peekingIterator(commits);
         decidedMs = timers.nowMs();
-        afterAllBefore = afterAll && unwritten.hasNext();
+        afterAllBefore = unwritten.hasNext() && (afterAll || unwritten.peek().afterAllBefore());
         whenDurable = thenDurable;
         chunks = 0;
         writing = true;
@@ -146,7 +146,8 @@ final class CommitQueue {
             // Before the next commit is computed, so that announcements leave as early as possible.
             release();
             pauseMs = pauseAfter(commit);
-            afterAllBefore = pauseMs.isPresent();
+            afterAllBefore = pauseMs.isPresent()
+                    || (unwritten.hasNext() && unwritten.peek().afterAllBefore());
         } else {
             writing = false;
             IntConsumer then = whenDurable;

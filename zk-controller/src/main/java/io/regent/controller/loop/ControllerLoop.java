@@ -416,7 +416,13 @@ public final class ControllerLoop {
         }
         phase.enter(Phase.ELECTED);
         candidate.elected();
-        activeTerm = new ActiveTerm(term, cores.of(term), ports, phase::after, clock);
+        activeTerm = new ActiveTerm(
+                term,
+                cores.of(term),
+                ports,
+                phase::after,
+                clock,
+                settings.controller().recoveryTimeoutMs());
         status = status.withEpoch(term.epoch());
         clock.elected(term);
         activeTerm.announceController(peers.live());
@@ -433,7 +439,7 @@ public final class ControllerLoop {
         }
         ClusterImage image = peers.withSuspicions(loaded.image());
         clock.loaded(image);
-        activeTerm.begin(abandoned.leaveAlone(loaded.term(), image), loaded.newIds(), producerIdFloor);
+        activeTerm.begin(abandoned.leaveAlone(loaded.term(), image), loaded, producerIdFloor);
         if (settings.autoRebalance()) {
             scheduleRebalance(NodeSettings.FIRST_REBALANCE_MS);
         }

@@ -173,6 +173,7 @@ public final class ControllerMetrics implements AutoCloseable {
             case Event.ProducerIdsObserved ids -> 0;
             case Event.LogEndsAnswered answered -> 0;
             case Event.SettingsAnswered answered -> 0;
+            case Event.ComparisonsTimedOut timedOut -> 0;
             case ControllerRequests.AllocateProducerIds request -> 0;
             case ControllerRequests.ElectLeaders request -> 7;
             case ControllerRequests.Shutdown request -> 8;

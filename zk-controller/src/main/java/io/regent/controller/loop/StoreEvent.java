@@ -1,6 +1,7 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.Event;
+import io.regent.controller.StoredHistory;
 import io.regent.controller.Term;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -28,8 +29,19 @@ public sealed interface StoreEvent {
      * @param newIds an id for each topic that lacks one
      * @param unreadable the znodes that cannot be parsed, each with its reason; the controller ignores them
      */
-    record Loaded(Term term, ClusterImage image, SortedMap<String, TopicId> newIds, List<String> unreadable)
-            implements StoreEvent {}
+    record Loaded(
+            Term term,
+            ClusterImage image,
+            SortedMap<String, TopicId> newIds,
+            List<String> unreadable,
+            StoredHistory history)
+            implements StoreEvent {
+
+        /** A cluster of which no earlier term has stored anything. */
+        public Loaded(Term term, ClusterImage image, SortedMap<String, TopicId> newIds, List<String> unreadable) {
+            this(term, image, newIds, unreadable, StoredHistory.NONE);
+        }
+    }
 
     /** Another node holds {@code /controller}; empty if the znode cannot be parsed. */
     record ElectionLost(OptionalInt owner) implements StoreEvent {}

@@ -89,7 +89,7 @@ class CommitQueueTest {
 
     @Test
     void aPortionIsAnnouncedAWhileBeforeTheNextIsWritten() {
-        decide(new Commit(List.of(new Write.Ensure("/any")), NOTHING, false, true), commit(1, false));
+        decide(new Commit(List.of(new Write.Ensure("/any")), NOTHING, false, true, false), commit(1, false));
         durable(0);
         timers.pass(CommitQueue.PORTION_PAUSE_MS - 1);
         write();

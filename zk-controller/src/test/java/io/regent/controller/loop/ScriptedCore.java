@@ -58,7 +58,7 @@ final class ScriptedCore implements Core {
     }
 
     private static Decision decision(ClusterDelta delta, Optional<ControllerResponse> answer, boolean beginsTerm) {
-        FollowUps none = new FollowUps(PartitionSet.EMPTY, Collections.emptySortedSet(), List.of(), List.of());
+        FollowUps none = FollowUps.NONE;
         return new Decision(delta, List.of(), answer, beginsTerm, none);
     }
 

@@ -93,7 +93,7 @@ final class SimZkHandle implements ZkHandle {
         return by.server()
                 .tree()
                 .get(path)
-                .map(node -> new Znode(path, node.data(), node.version(), node.czxid(), node.owner()));
+                .map(node -> new Znode(path, node.data(), node.version(), node.czxid(), node.owner(), node.mzxid()));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.BadZnodeException;
@@ -43,6 +44,7 @@ final class CachedTopics {
     private final SortedMap<String, String> unreadable = new TreeMap<>();
     private SortedMap<String, Map<String, String>> changedConfigs = new TreeMap<>();
     private ClusterImage image = ClusterImage.EMPTY;
+    private StateZxids stateZxids = StateZxids.NONE;
 
     /**
      * @param dirty the znodes to be read next
@@ -56,6 +58,10 @@ final class CachedTopics {
 
     ClusterImage image() {
         return image;
+    }
+
+    StateZxids stateZxids() {
+        return stateZxids;
     }
 
     /** Why znodes cannot be parsed, one message each. Their topics and partitions are in the image, flagged as unreadable. */
@@ -163,6 +169,7 @@ final class CachedTopics {
     private ObservedTopic drop(ImageEditor editor, TopicImage cached) {
         String path = TopicZnode.path(cached.name());
         editor.removeTopic(cached.name());
+        stateZxids = stateZxids.withoutTopic(cached.name());
         dirty.forget(cached.name());
         resolved(path);
         resolved(ConfigZnode.topicPath(cached.name()));
@@ -300,6 +307,7 @@ final class CachedTopics {
     /** Takes the states of partitions, in the order of the partitions. */
     void statesRead(List<PartitionId> partitions, List<Optional<Znode>> read) {
         ImageEditor editor = image.edit();
+        StateZxids.Editor zxids = stateZxids.edit();
         TopicImage topic = NO_TOPIC;
         for (int i = 0; i < partitions.size(); i++) {
             PartitionId partition = partitions.get(i);
@@ -308,12 +316,17 @@ final class CachedTopics {
             }
             if (topic.hasPartition(partition.partition())) {
                 PartitionState state = state(partition, read.get(i));
+                if (read.get(i).isPresent()) {
+                    zxids.set(
+                            partition, topic.partitionCount(), read.get(i).get().changedAt());
+                }
                 if (!state.equals(topic.state(partition.partition()))) {
                     editor.setState(partition, state);
                 }
             }
         }
         image = editor.image();
+        stateZxids = zxids.build();
     }
 
     private PartitionState state(PartitionId partition, Optional<Znode> znode) {

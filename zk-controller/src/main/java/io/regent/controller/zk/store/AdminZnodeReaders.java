@@ -6,6 +6,7 @@ import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.store.ZnodeReader.Found;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BrokerZnode;
@@ -14,7 +15,9 @@ import io.regent.metadata.znode.IsrChangeZnode;
 import io.regent.metadata.znode.LogDirEventZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.PreferredElectionZnode;
+import io.regent.metadata.znode.RegentNodeZnodes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,16 +93,24 @@ final class AdminZnodeReaders {
         return found.stream().map(Found::znode).toList();
     }
 
-    /** The overrides in {@code /config/brokers} for this broker: its own take precedence over the defaults. */
-    CompletableFuture<Map<String, String>> brokerConfig(ZkHandle handle) {
-        List<String> paths = List.of(
-                ConfigZnode.path(ConfigZnode.EntityType.BROKERS, ConfigZnode.DEFAULT_ENTITY),
-                ConfigZnode.path(ConfigZnode.EntityType.BROKERS, Integer.toString(brokerId)));
-        return reader.readAll(handle, paths, znode -> ConfigZnode.decode(znode.path(), znode.data()))
+    /** The overrides in {@code /config/brokers}. For this broker, its own take precedence over the defaults. */
+    CompletableFuture<Event.BrokerConfigObserved> brokerConfig(ZkHandle handle) {
+        String parent = ConfigZnode.EntityType.BROKERS.parent();
+        return reader.readChildren(handle, parent, znode -> ConfigZnode.decode(znode.path(), znode.data()))
                 .thenApply(found -> {
-                    Map<String, String> config = new TreeMap<>();
-                    found.forEach(entity -> config.putAll(entity.content()));
-                    return config;
+                    Map<String, Map<String, String>> byName = new HashMap<>();
+                    found.forEach(entity ->
+                            byName.put(entity.znode().path().substring(parent.length() + 1), entity.content()));
+                    Map<String, String> defaults = byName.getOrDefault(ConfigZnode.DEFAULT_ENTITY, Map.of());
+                    Map<String, String> config = new TreeMap<>(defaults);
+                    config.putAll(byName.getOrDefault(Integer.toString(brokerId), Map.of()));
+                    Map<Integer, Integer> minIsrs = new HashMap<>();
+                    for (int id : RegentNodeZnodes.ids(byName.keySet())) {
+                        MinIsrOverrides.in(byName.getOrDefault(Integer.toString(id), Map.of()))
+                                .ifPresent(minIsr -> minIsrs.put(id, minIsr));
+                    }
+                    return new Event.BrokerConfigObserved(
+                            config, new MinIsrOverrides(MinIsrOverrides.in(defaults), minIsrs));
                 });
     }
 

@@ -10,6 +10,7 @@ import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.ImageEditor;
+import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.ReassignmentOrders;
 import io.regent.metadata.TopicDeletion;
@@ -61,7 +62,7 @@ final class ControllerWatches {
     private final WatchedZnode<StoreEvent.BrokersObserved> brokers;
     private final WatchedZnode<List<String>> deletions;
     private final WatchedZnode<ReassignmentOrders> reassignments;
-    private final WatchedZnode<Map<String, String>> brokerConfig;
+    private final WatchedZnode<Event.BrokerConfigObserved> brokerConfig;
     private final WatchedZnode<ZnodeCopy<ProducerIdBlock>> producerIds;
     private final WatchedZnode<ZnodeCopy<FinalizedFeatures>> features;
 
@@ -164,9 +165,9 @@ final class ControllerWatches {
         brokerConfig = addImagePart(
                 ConfigZnode.EntityType.BROKERS.parent(),
                 AddWatchMode.PERSISTENT_RECURSIVE,
-                Map.of(),
+                new Event.BrokerConfigObserved(Map.of(), MinIsrOverrides.NONE),
                 adminReaders::brokerConfig,
-                config -> new StoreEvent.Observed(new Event.BrokerConfigObserved(config)));
+                StoreEvent.Observed::new);
         producerIds = addImagePart(
                 ProducerIdBlockZnode.PATH,
                 AddWatchMode.PERSISTENT,
@@ -253,7 +254,8 @@ final class ControllerWatches {
         brokers.last().brokers().forEach(editor::putBroker);
         deletions.last().forEach(name -> editor.putDeletion(name, TopicDeletion.REQUESTED));
         return editor.setReassignmentOrders(reassignments.last())
-                .setBrokerConfig(brokerConfig.last())
+                .setBrokerConfig(brokerConfig.last().config())
+                .setMinIsrOverrides(brokerConfig.last().minIsr())
                 .setProducerIds(producerIds.last())
                 .setFeatures(features.last())
                 .image();

@@ -2,6 +2,7 @@ package io.regent.controller.zk.store;
 
 import io.regent.controller.Event;
 import io.regent.controller.Event.ObservedTopic;
+import io.regent.controller.StoredHistory;
 import io.regent.controller.Term;
 import io.regent.controller.Write;
 import io.regent.controller.loop.CoordinationStore;
@@ -11,6 +12,7 @@ import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.cache.TopicCache;
 import io.regent.controller.zk.cache.TopicCacheListener;
 import io.regent.controller.zk.client.Calls;
+import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.RegistrationMarks;
@@ -71,6 +73,9 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     private final Map<Long, List<Write>> committing = new HashMap<>();
 
     private long lastWriteMs;
+
+    /** What earlier terms have stored; empty until it is read for this term. */
+    private Optional<StoredHistory> history = Optional.empty();
     /** The topics in the last report of deletion markers. */
     private Set<String> markedForDeletion = Set.of();
     /** Deletion markers that are not reported yet, since the cache has not read all of their topics. */
@@ -322,6 +327,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             committer.stop("the term is over");
         }
         committer = null;
+        history = Optional.empty();
         committing.clear();
         deferredDeletions = Optional.empty();
         topicCache.follow();
@@ -380,6 +386,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             session.handle().ifPresent(handle -> {
                 committer = new Committer(handle, term, session.settings().maxInFlight(), ZkStore.this::written);
                 report(new StoreEvent.Elected(term));
+                loadHistory(handle, term);
                 topicCache.takeOver();
             });
         }
@@ -427,9 +434,36 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         }
     }
 
+    private void loadHistory(ZkHandle handle, Term term) {
+        Calls.then(
+                new HistoryLoader(handle, session.settings().maxInFlight()).load(),
+                read -> {
+                    if (isActive(term)) {
+                        history = Optional.of(read);
+                        loadIfCurrent();
+                    }
+                },
+                failure -> historyFailed(handle, term, failure));
+    }
+
+    private void historyFailed(ZkHandle handle, Term term, ZkFailure failure) {
+        if (!isActive(term)) {
+            return;
+        }
+        if (failure.fateUnknown()) {
+            session.thread().schedule(ZkSession.RETRY_MS, () -> {
+                if (isActive(term)) {
+                    loadHistory(handle, term);
+                }
+            });
+        } else {
+            report(new StoreEvent.ElectionFailed("the cluster could not be loaded: " + failure.getMessage()));
+        }
+    }
+
     /** Passes the image to a new term, once all known changes have been read. */
     private void loadIfCurrent() {
-        if (!topicCache.isReady() || !watches.imageIsCurrent()) {
+        if (!topicCache.isReady() || !watches.imageIsCurrent() || history.isEmpty()) {
             return;
         }
         topicCache.activate();
@@ -437,7 +471,8 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 committer.term(),
                 watches.addTo(topicCache.topics()),
                 topicCache.proposedTopicIds(),
-                topicCache.unreadable()));
+                topicCache.unreadable(),
+                history.get().with(topicCache.stateZxids())));
         watches.reportRequests();
     }
 

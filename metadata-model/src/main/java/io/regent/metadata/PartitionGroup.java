@@ -1,0 +1,23 @@
+package io.regent.metadata;
+
+/**
+ * Consecutive partitions of a topic whose {@link LeaderClaims} share a znode.
+ *
+ * @param index 0 for the first {@link #SIZE} partitions
+ */
+public record PartitionGroup(String topic, int index) implements Comparable<PartitionGroup> {
+
+    /** Most topics fit into one group, and its znode stays far below ZooKeeper's limit. Part of the stored format. */
+    public static final int SIZE = 256;
+
+    /** The group of this partition. */
+    public static PartitionGroup of(PartitionId partition) {
+        return new PartitionGroup(partition.topic(), partition.partition() / SIZE);
+    }
+
+    @Override
+    public int compareTo(PartitionGroup other) {
+        int byTopic = topic.compareTo(other.topic);
+        return byTopic != 0 ? byTopic : Integer.compare(index, other.index);
+    }
+}

@@ -1,0 +1,47 @@
+package io.regent.metadata;
+
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/**
+ * What the controller knows about the completeness of replicas, beyond Kafka's znodes. Immutable.
+ *
+ * @param claims by group and partition number; a group is here exactly if it has a znode
+ * @param isStored whether claims and known brokers are written to ZooKeeper; false where {@code /regent} may not be created
+ */
+record ReplicaKnowledge(
+        PMap<PartitionGroup, PMap<Integer, LeaderClaims>> claims,
+        KnownBrokers knownBrokers,
+        boolean isStored,
+        LogComparisons comparisons,
+        MinIsrOverrides minIsr) {
+
+    static final ReplicaKnowledge EMPTY = new ReplicaKnowledge(
+            HashTreePMap.empty(), KnownBrokers.NONE, false, LogComparisons.NONE, MinIsrOverrides.NONE);
+
+    LeaderClaims claims(PartitionId partition) {
+        return claims.isEmpty()
+                ? LeaderClaims.NONE
+                : claims(PartitionGroup.of(partition)).getOrDefault(partition.partition(), LeaderClaims.NONE);
+    }
+
+    PMap<Integer, LeaderClaims> claims(PartitionGroup group) {
+        return claims.getOrDefault(group, HashTreePMap.empty());
+    }
+
+    ReplicaKnowledge withClaims(PMap<PartitionGroup, PMap<Integer, LeaderClaims>> newClaims) {
+        return new ReplicaKnowledge(newClaims, knownBrokers, isStored, comparisons, minIsr);
+    }
+
+    ReplicaKnowledge withKnownBrokers(KnownBrokers known, boolean stored) {
+        return new ReplicaKnowledge(claims, known, stored, comparisons, minIsr);
+    }
+
+    ReplicaKnowledge withComparisons(LogComparisons running) {
+        return new ReplicaKnowledge(claims, knownBrokers, isStored, running, minIsr);
+    }
+
+    ReplicaKnowledge withMinIsr(MinIsrOverrides overrides) {
+        return new ReplicaKnowledge(claims, knownBrokers, isStored, comparisons, overrides);
+    }
+}

@@ -1,0 +1,56 @@
+package io.regent.controller;
+
+import io.regent.metadata.LeaderClaims;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import java.util.function.IntPredicate;
+
+/** How the {@link LeaderClaims} of a partition change. The reasons are in {@code docs/decisions/eligible-replicas.md}. Pure. */
+final class ClaimRules {
+
+    private ClaimRules() {}
+
+    /**
+     * The partition got a state with a leader.
+     *
+     * @param left the replicas that have just left the ISR
+     * @param minIsr what that leader needs to acknowledge with acks=all
+     * @param keepsLog whether a replica is still assigned, and not known to have lost its log
+     */
+    static LeaderClaims afterChange(
+            LeaderClaims claims,
+            PartitionState state,
+            Replicas left,
+            int minIsr,
+            IntPredicate keepsLog,
+            IntPredicate isSuspected) {
+        Replicas eligible = state.isr().size() < minIsr
+                ? claims.eligible()
+                        .union(left)
+                        .without(state.isr())
+                        .without(claims.doubtful())
+                        .filter(keepsLog)
+                : Replicas.NONE;
+        return new LeaderClaims(
+                eligible,
+                claims.recent().union(left.filter(isSuspected)),
+                claims.doubtful().without(state.isr()).filter(keepsLog));
+    }
+
+    /** A broker started without a clean stop before, so its replica may lack records. */
+    static LeaderClaims afterUncleanStart(LeaderClaims claims, PartitionState state, int brokerId) {
+        boolean keepsClaim = state.isr().contains(brokerId) || claims.recent().contains(brokerId);
+        return new LeaderClaims(
+                claims.eligible().without(brokerId),
+                claims.recent(),
+                keepsClaim ? claims.doubtful().union(Replicas.of(brokerId)) : claims.doubtful());
+    }
+
+    /**
+     * The leader has responded, so it is not just the registration of a process that died unnoticed, as after a power cut. Replicas
+     * that are behind it have no right to lead any more.
+     */
+    static LeaderClaims afterLeaderResponded(LeaderClaims claims, IntPredicate isSuspected) {
+        return new LeaderClaims(claims.eligible(), claims.recent().filter(isSuspected), Replicas.NONE);
+    }
+}

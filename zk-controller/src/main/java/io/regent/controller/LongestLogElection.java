@@ -1,0 +1,193 @@
+package io.regent.controller;
+
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderClaims;
+import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.LogComparison;
+import io.regent.metadata.LogComparison.Probe;
+import io.regent.metadata.LogEnd;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import java.util.Optional;
+
+/**
+ * Elects the leader of a partition whose ISR has no live member that is known to be complete. It queries the live replicas, waits
+ * for those that may have more, and takes the longest log. Pure; one object advances one partition's {@link LogComparison} by one
+ * step.
+ */
+final class LongestLogElection {
+
+    private static final LogEnd UNKNOWN = new LogEnd(-1, -1);
+
+    private final DecisionBuilder builder;
+    private final ClusterImage image;
+    private final ControllerSettings settings;
+    private final PartitionId partition;
+    private final PartitionState state;
+    private final LeaderClaims claims;
+    private final Replicas replicas;
+    private final Replicas live;
+
+    /** The live replicas that are known to have every record that was acknowledged with acks=all. */
+    private final Replicas complete;
+
+    /** The live replicas that may lead without an unclean election: the complete ones, then the doubtful ones. */
+    private final Replicas entitled;
+
+    /** @param image has the step's live brokers; the partition, which has no leader, is read from the builder */
+    LongestLogElection(
+            DecisionBuilder builder, ClusterImage image, ControllerSettings settings, PartitionId partition) {
+        this.builder = builder;
+        this.image = image;
+        this.settings = settings;
+        this.partition = partition;
+        this.state = builder.state(partition);
+        this.claims = builder.claims(partition);
+        this.replicas = builder.assignment(partition).replicas();
+        this.live = replicas.filter(id -> image.isReplicaEligible(id, partition));
+        this.complete = live.filter(claims.eligible()::contains);
+        this.entitled = complete.union(live.filter(claims.doubtful()::contains));
+    }
+
+    /**
+     * The suspected replicas that are known to be complete, and that no live replica can stand in for. They may be alive, so
+     * nothing is elected outside the ISR until they respond or their sessions end.
+     */
+    Replicas suspects() {
+        Replicas better = complete.isEmpty() ? state.isr().union(claims.eligible()) : state.isr();
+        return better.without(claims.doubtful()).filter(image::isSuspected);
+    }
+
+    /** @param isOrdered whether an operator requests an unclean election in this step */
+    void advance(boolean isOrdered) {
+        Optional<LogComparison> running = builder.edit().comparisons().of(partition);
+        boolean ordered = isOrdered || running.filter(LogComparison::ordered).isPresent();
+        boolean mayBeUnclean = ordered || UncleanElection.isAllowed(image, partition.topic(), settings);
+        if (live.isEmpty() || (entitled.isEmpty() && !mayBeUnclean)) {
+            builder.endComparison(partition);
+            return;
+        }
+        LogComparison begun = running.orElseGet(() -> LogComparison.begin(builder.tick()));
+        Replicas contenders = complete.isEmpty() ? live : entitled;
+        LogComparison comparison = query(ordered ? begun.asOrdered() : begun, contenders);
+        Replicas absent =
+                complete.isEmpty() && !entitled.isEmpty() && !ordered ? replicas.without(live) : Replicas.NONE;
+        Replicas suspects = suspects();
+        if (!suspects.isEmpty()) {
+            waitFor(comparison, "the suspected brokers " + suspects + " respond or their ZooKeeper sessions end");
+        } else if (!absent.isEmpty() && !hasExpired(comparison.sinceTick())) {
+            waitFor(
+                    comparison,
+                    "the replicas " + absent + " are back, or for " + settings.recoveryTimeoutMs()
+                            + " ms at most. Brokers " + entitled + " did not stop cleanly and may have lost records");
+        } else if (contenders.stream().anyMatch(id -> isPending(comparison, id))) {
+            builder.continueComparison(partition, comparison);
+        } else {
+            conclude(comparison, contenders, absent, mayBeUnclean);
+        }
+    }
+
+    /** A single contender has nothing to be compared with. */
+    private LogComparison query(LogComparison comparison, Replicas contenders) {
+        Replicas unasked = contenders.filter(
+                id -> contenders.size() > 1 && probe(comparison, id).isEmpty());
+        return queryAgain(comparison, unasked);
+    }
+
+    private LogComparison queryAgain(LogComparison comparison, Replicas brokers) {
+        LogComparison next = comparison;
+        for (int id : brokers.toList()) {
+            next = next.with(id, Probe.asked(epochOf(id), builder.tick()));
+            builder.queryLogEnd(id, partition);
+        }
+        return next;
+    }
+
+    /** The query to the broker's current registration. */
+    private Optional<Probe> probe(LogComparison comparison, int brokerId) {
+        return comparison.probe(brokerId).filter(probe -> probe.brokerEpoch() == epochOf(brokerId));
+    }
+
+    private long epochOf(int brokerId) {
+        return image.broker(brokerId).orElseThrow().epoch();
+    }
+
+    private boolean isPending(LogComparison comparison, int brokerId) {
+        return probe(comparison, brokerId)
+                .filter(probe -> probe.end().isEmpty() && !hasExpired(probe.askedTick()))
+                .isPresent();
+    }
+
+    private boolean hasExpired(long sinceTick) {
+        return builder.edit().comparisons().hasExpired(sinceTick);
+    }
+
+    private Optional<LogEnd> end(LogComparison comparison, int brokerId) {
+        return probe(comparison, brokerId).flatMap(Probe::end);
+    }
+
+    private void waitFor(LogComparison comparison, String condition) {
+        builder.continueComparison(partition, comparison);
+        builder.warnOfPartition("Partition " + partition + " has no leader until " + condition + ".");
+    }
+
+    private void conclude(LogComparison comparison, Replicas contenders, Replicas absent, boolean mayBeUnclean) {
+        // Any other replica leads only if its log is shown to be longer than that of an entitled one.
+        boolean isOpen = entitled.isEmpty()
+                || mayBeUnclean
+                || entitled.stream().anyMatch(id -> end(comparison, id).isPresent());
+        int winner = longest(comparison, isOpen ? entitled.union(contenders) : entitled);
+        Replicas outdated = outdatedMembers(comparison, winner, contenders);
+        if (!outdated.isEmpty()) {
+            builder.continueComparison(partition, queryAgain(comparison, outdated));
+            return;
+        }
+        Replicas unseen = absent.union(
+                contenders.filter(id -> id != winner && end(comparison, id).isEmpty()));
+        if (!unseen.isEmpty()) {
+            builder.warnOfPartition("Broker " + winner + " leads partition " + partition + " after a wait of "
+                    + settings.recoveryTimeoutMs() + " ms for the replicas " + unseen
+                    + ". Records that only they have are lost.");
+        }
+        builder.elect(partition, result(winner));
+        builder.edit()
+                .setClaims(partition, ClaimRules.afterLeaderResponded(builder.claims(partition), image::isSuspected));
+    }
+
+    /** Of equal logs the first wins. */
+    private int longest(LogComparison comparison, Replicas brokers) {
+        return brokers.stream()
+                .reduce((best, id) -> end(comparison, id)
+                                .orElse(UNKNOWN)
+                                .isLongerThan(end(comparison, best).orElse(UNKNOWN))
+                        ? id
+                        : best)
+                .orElseThrow();
+    }
+
+    /**
+     * The members of the ISR that responded before a winner from outside it did. A Kafka broker whose session has expired continues
+     * to lead, so its log may have grown since, and the winner may only have copied a part of that.
+     */
+    private Replicas outdatedMembers(LogComparison comparison, int winner, Replicas contenders) {
+        Optional<Probe> best =
+                probe(comparison, winner).filter(probe -> probe.end().isPresent());
+        if (best.isEmpty() || state.isr().contains(winner)) {
+            return Replicas.NONE;
+        }
+        return contenders.filter(id -> state.isr().contains(id)
+                && probe(comparison, id)
+                        .filter(probe -> probe.end().isPresent()
+                                && probe.askedTick() < best.get().answeredTick())
+                        .isPresent());
+    }
+
+    private LeaderElection.Result result(int winner) {
+        if (entitled.isEmpty()) {
+            return new LeaderElection.Result(winner, Replicas.of(winner), LeaderRecovery.RECOVERING, Reason.UNCLEAN);
+        }
+        Reason reason = complete.contains(winner) ? Reason.ELIGIBLE_REPLICA : Reason.LONGEST_LOG;
+        return new LeaderElection.Result(winner, Replicas.of(winner), state.recovery(), reason);
+    }
+}

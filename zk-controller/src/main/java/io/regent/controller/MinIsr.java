@@ -1,0 +1,25 @@
+package io.regent.controller;
+
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.MinIsrOverrides;
+import io.regent.metadata.TopicImage;
+import java.util.OptionalInt;
+
+/** The {@code min.insync.replicas} that a broker applies to a topic. Pure. */
+final class MinIsr {
+
+    private MinIsr() {}
+
+    /**
+     * The topic's own setting; without one what {@code /config/brokers} says, then the broker's static setting. Where that is not
+     * known it is 1: a value that is too low only makes fewer replicas eligible, while one that is too high would lose records.
+     */
+    static int on(int brokerId, String topic, ClusterImage image, KnownBrokers known) {
+        OptionalInt own = image.topic(topic)
+                .map(TopicImage::config)
+                .map(MinIsrOverrides::in)
+                .orElse(OptionalInt.empty());
+        return own.orElseGet(() -> image.minIsrOverrides().on(brokerId).orElse(Math.max(1, known.minIsr(brokerId))));
+    }
+}

@@ -1,0 +1,120 @@
+package io.regent.controller.zk.store;
+
+import com.google.common.collect.Lists;
+import io.regent.controller.StoredHistory;
+import io.regent.controller.zk.client.Calls;
+import io.regent.controller.zk.client.ZkFailure;
+import io.regent.controller.zk.client.ZkHandle;
+import io.regent.controller.zk.client.Znode;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.PartitionGroup;
+import io.regent.metadata.StateZxids;
+import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.KnownBrokersZnode;
+import io.regent.metadata.znode.LeaderClaimsZnode;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the known brokers and the leader claims for a term that has just begun. Only the active controller writes them, so standbys
+ * need not watch them. In a healthy cluster this takes one round trip. Session's thread only.
+ */
+final class HistoryLoader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryLoader.class);
+
+    private static final List<String> ROOTS = List.of(KnownBrokersZnode.PATH, LeaderClaimsZnode.PARENT);
+
+    /** A znode of claims has up to some 50 kB, and the reply must stay below the client's limit. */
+    private static final int BATCH = 100;
+
+    private final ZkHandle handle;
+    private final int maxInFlight;
+
+    HistoryLoader(ZkHandle handle, int maxInFlight) {
+        this.handle = handle;
+        this.maxInFlight = maxInFlight;
+    }
+
+    /** The history without the zxids of states. Creates the znodes that the term writes to, if they are missing. */
+    CompletableFuture<StoredHistory> load() {
+        CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(ROOTS);
+        CompletableFuture<SortedMap<PartitionGroup, LeaderClaimsZnode.Content>> claims =
+                handle.children(LeaderClaimsZnode.PARENT).thenCompose(this::claims);
+        return roots.thenCompose(read -> (read.stream().allMatch(Optional::isPresent)
+                        ? CompletableFuture.completedFuture(true)
+                        : createRoots())
+                .thenCombine(
+                        claims,
+                        (isWritable, found) ->
+                                new StoredHistory(knownBrokers(read.getFirst()), found, StateZxids.NONE, isWritable)));
+    }
+
+    private CompletableFuture<Boolean> createRoots() {
+        CompletableFuture<Boolean> all = create("/regent").thenApply(parent -> true);
+        for (String path : ROOTS) {
+            all = all.thenCombine(create(path), Boolean::logicalAnd);
+        }
+        return all.thenApply(exist -> {
+            if (!exist) {
+                LOG.warn("Cannot create {}. Eligible replicas are forgotten when the controller changes.", ROOTS);
+            }
+            return exist;
+        });
+    }
+
+    /** Whether the znode exists afterwards. */
+    private CompletableFuture<Boolean> create(String path) {
+        return handle.create(path, new byte[0], CreateMode.PERSISTENT).handle((created, thrown) -> {
+            if (thrown != null && ZkFailure.of(thrown).fateUnknown()) {
+                throw ZkFailure.of(thrown);
+            }
+            return thrown == null || ZkFailure.of(thrown).is(Code.NODEEXISTS);
+        });
+    }
+
+    private static KnownBrokers knownBrokers(Optional<Znode> znode) {
+        try {
+            return znode.isEmpty()
+                    ? KnownBrokers.NONE
+                    : KnownBrokersZnode.decode(znode.get().data());
+        } catch (BadZnodeException e) {
+            LOG.warn("{}. The controller overwrites it.", e.getMessage());
+            return KnownBrokers.NONE;
+        }
+    }
+
+    private CompletableFuture<SortedMap<PartitionGroup, LeaderClaimsZnode.Content>> claims(List<String> names) {
+        List<PartitionGroup> groups = names.stream()
+                .flatMap(name -> LeaderClaimsZnode.group(name).stream())
+                .toList();
+        List<String> paths = groups.stream().map(LeaderClaimsZnode::path).toList();
+        return Calls.pipeline(Lists.partition(paths, BATCH), maxInFlight, handle::readAll)
+                .thenApply(batches -> {
+                    List<Optional<Znode>> read =
+                            batches.stream().flatMap(List::stream).toList();
+                    SortedMap<PartitionGroup, LeaderClaimsZnode.Content> claims = new TreeMap<>();
+                    for (int i = 0; i < groups.size(); i++) {
+                        PartitionGroup group = groups.get(i);
+                        read.get(i).ifPresent(znode -> claims.put(group, content(znode)));
+                    }
+                    return claims;
+                });
+    }
+
+    private static LeaderClaimsZnode.Content content(Znode znode) {
+        try {
+            return LeaderClaimsZnode.decode(znode.path(), znode.data());
+        } catch (BadZnodeException e) {
+            LOG.warn("{}. The controller deletes it.", e.getMessage());
+            return LeaderClaimsZnode.Content.EMPTY;
+        }
+    }
+}

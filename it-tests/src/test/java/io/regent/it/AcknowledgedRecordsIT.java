@@ -1,0 +1,120 @@
+package io.regent.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.RegentLauncher;
+import io.regent.testing.TestPorts;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A fast failover among Regent's brokers costs no record. The brokers reach each other over proxies, and clients reach them directly. */
+class AcknowledgedRecordsIT {
+    /** No session ends in a pause, even on a busy machine. */
+    private static final Map<String, String> SETTINGS = Map.of(
+            "zookeeper.session.timeout.ms",
+            "40000",
+            "auto.leader.rebalance.enable",
+            "false",
+            "inter.broker.listener.name",
+            "BROKERS",
+            "listener.security.protocol.map",
+            "PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT");
+
+    private static final Map<Integer, RejectingProxy> PROXIES = new HashMap<>();
+
+    @AutoClose
+    private static ItCluster cluster;
+
+    private final FailureSequences failures = new FailureSequences(cluster, FailureSequences.TWO_IN_SYNC);
+
+    @BeforeAll
+    static void startCluster() throws IOException {
+        cluster = ItCluster.startZooKeeperFor(3, SETTINGS, new RegentLauncher());
+        for (NodeName broker : cluster.local().brokers()) {
+            int port = TestPorts.next();
+            RejectingProxy proxy = new RejectingProxy(port);
+            PROXIES.put(broker.brokerId(), proxy);
+            String listeners = "PLAINTEXT://127.0.0.1:" + cluster.local().portOf(broker) + ",BROKERS://127.0.0.1:";
+            cluster.configure(
+                    broker.brokerId(),
+                    "listeners=" + listeners + port,
+                    "advertised.listeners=" + listeners + proxy.port());
+        }
+        cluster.restore();
+    }
+
+    @AfterAll
+    static void closeProxies() throws IOException {
+        for (RejectingProxy proxy : PROXIES.values()) {
+            proxy.close();
+        }
+    }
+
+    /** Its proxy still accepts connections, so the leader is back before the others have a verdict. */
+    @Test
+    void aLeaderThatIsBackAtOnceWithoutItsTailLosesNothing() throws Exception {
+        failures.leaderReturnsAtOnceWithoutItsTail().assertHealsWithoutLoss();
+    }
+
+    /** Without proxies each death is noticed at once. The brokers that return wait for the session of the dead controller. */
+    @Test
+    void deathsInQuickSuccessionLoseNothingThoughTheLastLosesItsTail() throws Exception {
+        try (ItCluster direct = ItCluster.start(3, Map.of("zookeeper.session.timeout.ms", "6000"))) {
+            new FailureSequences(direct, FailureSequences.TWO_IN_SYNC)
+                    .dieInTurnAndTheDamagedReturnsLast()
+                    .assertHealsWithoutLoss();
+        }
+    }
+
+    @Test
+    void pausesInTurnCauseNoUncleanElection() throws Exception {
+        failures.replicasPauseInTurn().assertHealsWithoutLoss();
+    }
+
+    @Test
+    void aLeaderThatOnlyClientsReachRefusesWritesAfterTheVerdict() throws Exception {
+        cutOffLeader(Duration.ofSeconds(2));
+    }
+
+    @Tag("long")
+    @Test
+    void aLeaderThatOnlyClientsReachRefusesWritesThroughoutALongCut() throws Exception {
+        cutOffLeader(Duration.ofSeconds(25));
+    }
+
+    private static void cutOffLeader(Duration afterVerdict) throws Exception {
+        List<Integer> replicas = cluster.controllerFirst().reversed();
+        int leader = replicas.getFirst();
+        NumberedTopic topic = new NumberedTopic(cluster, replicas, Map.of());
+        topic.write(100);
+        assertThat(topic.offerTo(leader)).isEqualTo(Errors.NONE);
+
+        PROXIES.get(leader).stall();
+        try {
+            cluster.awaitState("another leader", topic.name(), state -> state.hasLeader() && state.leader() != leader);
+            await("a refusal by the former leader")
+                    .atMost(ItCluster.TIMEOUT)
+                    .until(() -> topic.offerTo(leader) == Errors.NOT_LEADER_OR_FOLLOWER);
+            topic.write(250, "1");
+            long end = System.nanoTime() + afterVerdict.toNanos();
+            await("refusals until the cut ends").atMost(ItCluster.TIMEOUT).until(() -> {
+                assertThat(topic.offerTo(leader)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+                return System.nanoTime() - end > 0;
+            });
+        } finally {
+            PROXIES.get(leader).resume();
+        }
+        topic.assertHealsWithoutLoss();
+    }
+}

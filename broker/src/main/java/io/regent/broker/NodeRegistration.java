@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Registers this node in ZooKeeper. A broker registers as Kafka's brokers do. A controller-only node registers elsewhere, so that no
  * replicas are assigned to it. A preferred controller has another registration that marks it as such.
  *
- * <p>{@link #epoch} and {@link #trusts} are thread-safe; the thread that starts the node registers it once.
+ * <p>{@link #epoch}, {@link #suspected} and {@link #trusts} are thread-safe; the thread that starts the node registers it once.
  */
 final class NodeRegistration implements AutoCloseable {
     /** How long to wait for ZooKeeper to remove the registration. After that it goes when the session ends. */
@@ -31,6 +31,7 @@ final class NodeRegistration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRegistration.class);
 
     private final BrokerConfig config;
+    private final ZkSession session;
     private final ClusterZnodes znodes;
     private final WriteFence fence = new WriteFence(this::registerAgain);
     private final BrokerRegistrar registrar;
@@ -39,6 +40,7 @@ final class NodeRegistration implements AutoCloseable {
 
     NodeRegistration(BrokerConfig config, ZkSession session, ClusterZnodes znodes) {
         this.config = config;
+        this.session = session;
         this.znodes = znodes;
         this.registrar = config.hasBrokerRole()
                 ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence)
@@ -78,10 +80,10 @@ final class NodeRegistration implements AutoCloseable {
         registrar.registerAgain();
     }
 
-    /** As {@link WriteFence#suspected}; a controller-only node has no writes to refuse. ZooKeeper session's thread only. */
+    /** As {@link WriteFence#suspected}; a controller-only node has no writes to refuse. */
     void suspected(boolean reported) {
         if (config.hasBrokerRole()) {
-            fence.suspected(reported);
+            session.thread().execute(() -> fence.suspected(reported));
         }
     }
 

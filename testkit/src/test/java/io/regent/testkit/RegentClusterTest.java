@@ -106,6 +106,20 @@ class RegentClusterTest {
     }
 
     @Test
+    void theBrokerThatDiedLastLeadsAgainThoughTheOtherStaysDown() throws Exception {
+        try (RegentCluster cluster = RegentCluster.builder().brokers(2).start()) {
+            write(cluster);
+            cluster.kill(1);
+            write(cluster);
+            cluster.kill(2);
+
+            cluster.start(2);
+
+            assertThat(write(cluster)).isEqualTo(2);
+        }
+    }
+
+    @Test
     void aSingleBrokerCommitsTransactions() throws Exception {
         try (RegentCluster cluster = RegentCluster.builder().brokers(1).start();
                 var producer = new KafkaProducer<>(

@@ -107,6 +107,8 @@ public final class EmbeddedCluster implements RunningCluster {
                 // Brokers stop only with the whole cluster, when there is nobody to lead in their place.
                 "controlled.shutdown.enable",
                 "false"));
+        // A test may start only some of the brokers that it has killed.
+        properties.put("regent.leader.recovery.timeout.ms", "6000");
         properties.putAll(plan.properties());
         properties.put("broker.id", Integer.toString(id));
         properties.put("listeners", "PLAINTEXT://127.0.0.1:" + port);

@@ -2,6 +2,7 @@ package io.regent.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.regent.controller.ControllerRequests.ElectionType;
 import io.regent.controller.ControllerRequests.MorePartitions;
 import io.regent.controller.ControllerRequests.NewTopic;
@@ -11,19 +12,24 @@ import io.regent.controller.ControllerRequests.TopicRef;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.LogEnd;
+import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ReassignmentOrders;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -36,6 +42,9 @@ class ControllerPropertyTest {
     private static final int BROKERS = 4;
     private static final int MAX_PARTITIONS = 3;
 
+    /** More queries than a history can leave outstanding. */
+    private static final int MAX_QUERIES = 1000;
+
     /** A random event. Its meaning depends on the state of the cluster at that time. */
     record RandomEvent(int kind, int one, int other, boolean flag) {}
 
@@ -46,9 +55,9 @@ class ControllerPropertyTest {
             SplittableRandom random = new SplittableRandom(seed);
             try {
                 RandomCluster world = new RandomCluster(unclean.test(random));
-                for (int left = random.nextInt(5, 61); left > 0; left--) {
+                for (int left = random.nextInt(5, 81); left > 0; left--) {
                     world.happen(new RandomEvent(
-                            random.nextInt(16), random.nextInt(100), random.nextInt(100), random.nextBoolean()));
+                            random.nextInt(22), random.nextInt(100), random.nextInt(100), random.nextBoolean()));
                 }
                 whatHolds.accept(world);
             } catch (AssertionError | RuntimeException e) {
@@ -97,6 +106,9 @@ class ControllerPropertyTest {
         private final boolean unclean;
         private final ModelZooKeeper zooKeeper = new ModelZooKeeper();
         private final SortedMap<Integer, BrokerRegistration> brokers = new TreeMap<>();
+        private final Set<Integer> suspected = new TreeSet<>();
+        private final Map<Integer, Long> lastEpochs = new TreeMap<>();
+        private Outstanding outstanding;
         private ClusterImage image = ClusterImage.EMPTY;
         private Controller controller;
         private long nextEpoch = 100;
@@ -105,7 +117,7 @@ class ControllerPropertyTest {
         RandomCluster(boolean unclean) {
             this.unclean = unclean;
             for (int id = 1; id <= BROKERS; id++) {
-                brokers.put(id, GivenCluster.broker(id, nextEpoch++, Optional.empty()));
+                start(id, false);
             }
             takeOver();
         }
@@ -114,14 +126,46 @@ class ControllerPropertyTest {
             ControllerSettings settings =
                     new ControllerSettings(unclean, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.features());
             controller = new Controller(settings, new Term(1, ++terms, terms));
-            ClusterImage loaded = zooKeeper.load(brokers.values());
-            step(loaded, new Event.ClusterLoaded(loaded));
+            outstanding = new Outstanding();
+            step(zooKeeper.takeover(observed()));
+        }
+
+        private Event.BrokersObserved observed() {
+            return new Event.BrokersObserved(
+                    brokers.values().stream()
+                            .filter(broker -> !suspected.contains(broker.id()))
+                            .toList(),
+                    suspected);
         }
 
         void happen(RandomEvent what) {
             switch (what.kind()) {
-                case 0 -> brokers.remove(1 + what.one() % BROKERS);
-                case 1, 2 -> start(1 + what.one() % BROKERS);
+                case 0 -> {
+                    brokers.remove(1 + what.one() % BROKERS);
+                    suspected.retainAll(brokers.keySet());
+                }
+                case 1, 2 -> start(1 + what.one() % BROKERS, what.other() % 2 == 0);
+                case 16, 17 -> toggleSuspicion(1 + what.one() % BROKERS);
+                case 18, 19 -> {
+                    if (!outstanding.queries().isEmpty()) {
+                        respond(
+                                outstanding
+                                        .queries()
+                                        .remove(what.one()
+                                                % outstanding.queries().size()),
+                                what.other());
+                    }
+                }
+                case 20 -> {
+                    if (outstanding.hasTimer()) {
+                        step(outstanding.timeout());
+                    }
+                }
+                case 21 -> {
+                    if (image.topic(topic(what)).isPresent()) {
+                        step(new Event.TopicConfigsObserved(new TreeMap<>(Map.of(topic(what), minIsr(what.other())))));
+                    }
+                }
                 case 3 -> takeOver();
                 case 4 -> step(createTopic(what));
                 case 5 ->
@@ -150,15 +194,46 @@ class ControllerPropertyTest {
                 default -> logDirectories(what);
             }
             if (what.flag()) {
-                step(new Event.BrokersObserved(List.copyOf(brokers.values())));
+                step(observed());
             }
         }
 
+        /** All brokers restart without a clean stop, and respond to every query. No wait runs out. */
         void allReturn() {
+            suspected.clear();
             for (int id = 1; id <= BROKERS; id++) {
-                start(id);
+                start(id, false);
             }
-            step(new Event.BrokersObserved(List.copyOf(brokers.values())));
+            step(observed());
+            for (int count = 0; !outstanding.queries().isEmpty(); count++) {
+                assertThat(count).as("responses").isLessThan(MAX_QUERIES);
+                respond(outstanding.queries().removeFirst(), 1);
+            }
+        }
+
+        private void toggleSuspicion(int id) {
+            if (!suspected.remove(id) && brokers.containsKey(id)) {
+                suspected.add(id);
+            }
+        }
+
+        private void respond(BrokerQuery query, int random) {
+            step(
+                    switch (query) {
+                        case BrokerQuery.Settings(int id, long epoch) ->
+                            new Event.SettingsAnswered(id, epoch, 1 + random % 3);
+                        case BrokerQuery.LogEnds(int id, long epoch, long number, var leaderEpochs) ->
+                            new Event.LogEndsAnswered(
+                                    id,
+                                    epoch,
+                                    number,
+                                    new TreeMap<>(Maps.transformValues(
+                                            leaderEpochs, last -> new LogEnd(last, (epoch + random) % 5))));
+                    });
+        }
+
+        private static Map<String, String> minIsr(int random) {
+            return random % 4 == 0 ? Map.of() : Map.of(MinIsrOverrides.KEY, String.valueOf(random % 4));
         }
 
         /** All replicas have caught up with their leader, which reports that. */
@@ -166,8 +241,12 @@ class ControllerPropertyTest {
             isr(partition, image.assignment(partition).replicas(), LeaderRecovery.RECOVERED);
         }
 
-        private void start(int id) {
-            brokers.put(id, GivenCluster.broker(id, nextEpoch++, Optional.empty()));
+        /** The last broker is Apache Kafka's, and has no mark. */
+        private void start(int id, boolean isClean) {
+            BrokerRegistration broker = GivenCluster.broker(id, nextEpoch++, Optional.empty());
+            Long previous = lastEpochs.put(id, broker.epoch());
+            RegistrationMark mark = new RegistrationMark(isClean ? previous : RegistrationMark.UNCLEAN);
+            brokers.put(id, id == BROKERS ? broker : broker.withMark(mark));
         }
 
         private static String topic(RandomEvent what) {
@@ -180,7 +259,7 @@ class ControllerPropertyTest {
                     1 + what.other() % MAX_PARTITIONS,
                     (short) (1 + what.other() % BROKERS),
                     new TreeMap<>(),
-                    Map.of(),
+                    minIsr(what.one()),
                     Outcome.OK,
                     new RandomValues(new TopicId(nextEpoch++, 1), what.other()));
             return new ControllerRequests.CreateTopics(List.of(topic), false);
@@ -275,22 +354,13 @@ class ControllerPropertyTest {
         }
 
         private void step(Event event) {
-            step(image, event);
-        }
-
-        private void step(ClusterImage before, Event event) {
             zooKeeper.writeObserved(event);
-            Decision decision = controller.step(before, event);
+            Decision decision = controller.step(image, event);
             Invariants.check(decision.delta().before(), decision, unclean);
             controller.commits(decision).forEachRemaining(commit -> zooKeeper.apply(commit.writes()));
+            outstanding.add(decision);
             image = decision.image();
-            ClusterImage loaded = zooKeeper.load(image.brokers().values());
-            assertThat(image.topicNames()).isEqualTo(loaded.topicNames());
-            assertThat(image.reassignmentOrders()).isEqualTo(loaded.reassignmentOrders());
-            assertThat(image.producerIds()).isEqualTo(loaded.producerIds());
-            for (String name : loaded.topicNames()) {
-                assertThat(ModelZooKeeper.stored(image.topic(name))).isEqualTo(loaded.topic(name));
-            }
+            zooKeeper.assertHolds(image);
         }
     }
 }

@@ -6,7 +6,9 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.FinalizedFeatures.Levels;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProducerIdBlock;
@@ -32,6 +34,8 @@ final class GivenCluster {
     private static final int OLD_CONTROLLER_EPOCH = 6;
 
     private final List<BrokerRegistration> brokers = new ArrayList<>();
+    private final SortedMap<Integer, KnownBrokers.Entry> handled = new TreeMap<>();
+    private Optional<Words> known = Optional.empty();
     private final SortedMap<String, Map<String, String>> topics = new TreeMap<>();
     private final Map<String, SortedMap<Integer, Words>> partitions = new HashMap<>();
     private final Set<String> deletions = new HashSet<>();
@@ -46,11 +50,8 @@ final class GivenCluster {
 
     void accept(Words words) {
         switch (words.first()) {
-            case "broker" ->
-                brokers.add(broker(
-                        Integer.parseInt(words.second()),
-                        words.number("epoch", 10 + Integer.parseInt(words.second())),
-                        words.has("rack") ? Optional.of(words.text("rack")) : Optional.empty()));
+            case "broker" -> addBroker(words);
+            case "known" -> known = Optional.of(words);
             case "topic" -> topics.put(words.second(), words.others());
             case "no-id" -> withoutId.add(words.second());
             case "deleting" -> deletions.add(words.second());
@@ -75,6 +76,37 @@ final class GivenCluster {
                         .put(partition.partition(), words);
             }
         }
+    }
+
+    /** {@code broker 1 epoch=11 rack=a minIsr=2}; without {@code minIsr} its settings are not known. */
+    private void addBroker(Words words) {
+        int id = Integer.parseInt(words.second());
+        long epoch = words.number("epoch", 10 + id);
+        brokers.add(broker(id, epoch, words.has("rack") ? Optional.of(words.text("rack")) : Optional.empty()));
+        handled.put(id, new KnownBrokers.Entry(epoch, words.number("minIsr", KnownBrokers.UNKNOWN_MIN_ISR)));
+    }
+
+    /**
+     * The given brokers, unless there is a line {@code known 1:11 2:12} or {@code known none}. With {@code term=5} the given states
+     * are from a later controller, which kept no record.
+     */
+    private KnownBrokers knownBrokers(boolean isTakeover) {
+        int term = isTakeover ? OLD_CONTROLLER_EPOCH : Scenario.TERM.epoch();
+        return known.map(words -> words.contains("none")
+                        ? KnownBrokers.NONE
+                        : new KnownBrokers(words.number("term", term), entries(words)))
+                .orElse(new KnownBrokers(term, handled));
+    }
+
+    private static SortedMap<Integer, KnownBrokers.Entry> entries(Words words) {
+        SortedMap<Integer, KnownBrokers.Entry> entries = new TreeMap<>();
+        for (String word : words.rest()) {
+            String[] parts = word.split(":", 2);
+            entries.put(
+                    Integer.valueOf(parts[0]),
+                    new KnownBrokers.Entry(Long.parseLong(parts[1]), KnownBrokers.UNKNOWN_MIN_ISR));
+        }
+        return entries;
     }
 
     /** The last allocated block: {@code last=1999 version=2}, {@code absent} or {@code garbage version=3}. */
@@ -111,6 +143,11 @@ final class GivenCluster {
     }
 
     ClusterImage image() {
+        return image(false);
+    }
+
+    /** @param isTakeover whether the scenario's term has yet to begin */
+    ClusterImage image(boolean isTakeover) {
         List<TopicImage> images = new ArrayList<>();
         topics.forEach((name, config) -> images.add(topic(name, config)));
         return ClusterImage.of(brokers, images, deletions)
@@ -119,7 +156,14 @@ final class GivenCluster {
                 .setProducerIds(producerIds)
                 .setFeatures(features)
                 .setBrokerConfig(brokerConfig)
+                .setMinIsrOverrides(minIsrOverrides(brokerConfig))
+                .loadKnownBrokers(knownBrokers(isTakeover), true)
                 .image();
+    }
+
+    /** The entries of {@code /config/brokers/<default>}. */
+    static MinIsrOverrides minIsrOverrides(Map<String, String> config) {
+        return new MinIsrOverrides(MinIsrOverrides.in(config), Map.of());
     }
 
     private TopicImage topic(String name, Map<String, String> config) {

@@ -3,6 +3,7 @@ package io.regent.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
@@ -26,8 +27,9 @@ final class Invariants {
                 PartitionState was = stateBefore(before, after, partition);
                 checkChange(partition, was, is);
                 if (!wasAltered(decision, partition)) {
-                    checkElection(partition, was, is, uncleanAllowed);
+                    checkElection(decision, partition, was, uncleanAllowed);
                 }
+                checkClaims(partition, is, after.claims(partition));
             }
         });
         decision.delta().partitions().forEach(partition -> {
@@ -77,12 +79,45 @@ final class Invariants {
         }
     }
 
+    private static void checkClaims(PartitionId partition, PartitionState is, LeaderClaims claims) {
+        Replicas outside = is.hasLeader() ? claims.eligible().union(claims.doubtful()) : claims.eligible();
+        assertThat(outside.filter(is.isr()::contains).union(claims.eligible().filter(claims.doubtful()::contains)))
+                .as("replicas of %s with contradicting claims: %s, %s", partition, is, claims)
+                .isEqualTo(Replicas.NONE);
+    }
+
+    /** A leader from outside the ISR was eligible, won a comparison of logs, or was elected uncleanly. */
     private static void checkElection(
-            PartitionId partition, PartitionState was, PartitionState is, boolean uncleanAllowed) {
-        boolean unclean = was.exists() && is.hasLeader() && !was.isr().contains(is.leader());
-        if (unclean) {
+            Decision decision, PartitionId partition, PartitionState was, boolean uncleanAllowed) {
+        ClusterImage before = decision.delta().before();
+        ClusterImage after = decision.image();
+        PartitionState is = after.state(partition);
+        if (!was.exists() || !is.hasLeader() || was.isr().contains(is.leader())) {
+            return;
+        }
+        LeaderClaims claims = before.claims(partition);
+        String election = partition + " went from " + was + " with " + claims + " to " + is;
+        Replicas complete = was.isr()
+                .without(claims.doubtful())
+                .filter(after.assignment(partition).replicas()::contains);
+        assertThat(complete.filter(after::isSuspected))
+                .as("suspected when %s", election)
+                .isEqualTo(Replicas.NONE);
+        if (decision.changes().contains(new Decision.Change(partition, Reason.ELIGIBLE_REPLICA))) {
+            assertThat(claims.eligible().contains(is.leader()))
+                    .as("eligible when %s", election)
+                    .isTrue();
+        } else if (decision.changes().contains(new Decision.Change(partition, Reason.LONGEST_LOG))) {
+            boolean wasQueried = before.comparisons()
+                    .of(partition)
+                    .flatMap(each -> each.probe(is.leader()))
+                    .isPresent();
+            assertThat(wasQueried || claims.recent().union(claims.doubtful()).contains(is.leader()))
+                    .as("compared when %s", election)
+                    .isTrue();
+        } else {
             assertThat(uncleanAllowed)
-                    .as("%s was elected uncleanly: %s to %s", partition, was, is)
+                    .as("unclean election allowed when %s", election)
                     .isTrue();
             assertThat(is.recovery()).isEqualTo(LeaderRecovery.RECOVERING);
         }

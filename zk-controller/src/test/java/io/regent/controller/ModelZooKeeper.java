@@ -2,19 +2,27 @@ package io.regent.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.LeaderClaims;
+import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.ReassignmentOrders;
+import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.FeatureZnode;
+import io.regent.metadata.znode.KnownBrokersZnode;
+import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
@@ -23,13 +31,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** A map of the znodes that the controller writes. It rejects the writes that ZooKeeper would reject. */
 final class ModelZooKeeper {
@@ -51,7 +62,14 @@ final class ModelZooKeeper {
     /** The transaction that created {@code /admin/reassign_partitions}. */
     private long ordersCzxid;
 
+    /** The transaction that last wrote each znode that {@link #apply} or {@link #writeState} wrote. */
+    private final Map<String, Long> zxids = new HashMap<>();
+    /** Writes count as made just after the newest registration. */
+    private long lastZxid;
+
     ModelZooKeeper() {
+        nodes.put(KnownBrokersZnode.PATH, new Node("", 0));
+        nodes.put(LeaderClaimsZnode.PARENT, new Node("", 0));
         for (String path :
                 List.of(TopicZnode.PARENT, DeleteTopicsZnode.PARENT, ConfigZnode.EntityType.TOPICS.parent())) {
             nodes.put(path, new Node("", 0));
@@ -66,7 +84,20 @@ final class ModelZooKeeper {
         zooKeeper.writeReassignments(image.reassignmentZnode());
         zooKeeper.hold(ProducerIdBlockZnode.PATH, image.producerIds(), ModelZooKeeper::encode);
         zooKeeper.hold(FeatureZnode.PATH, image.features(), FeatureZnode::encode);
+        zooKeeper.nodes.put(KnownBrokersZnode.PATH, Node.of(KnownBrokersZnode.encode(image.knownBrokers()), 0));
+        zooKeeper.register(image.brokers().values());
         return zooKeeper;
+    }
+
+    /** These brokers have registered, so later writes have higher zxids than their epochs. */
+    void register(Collection<BrokerRegistration> brokers) {
+        brokers.forEach(broker -> lastZxid = Math.max(lastZxid, broker.epoch() + 1));
+    }
+
+    /** Another controller writes a state in this transaction, and leaves {@code /regent} as it is. */
+    void writeState(PartitionId partition, PartitionState state, long zxid) {
+        nodes.put(PartitionStateZnode.path(partition), Node.of(PartitionStateZnode.encode(state), state.version()));
+        zxids.put(PartitionStateZnode.path(partition), zxid);
     }
 
     private void hold(TopicImage topic) {
@@ -142,6 +173,7 @@ final class ModelZooKeeper {
     /** Another program writes what the event has read. */
     void writeObserved(Event event) {
         switch (event) {
+            case Event.BrokersObserved observed -> register(observed.brokers());
             case Event.PreferredElectionsObserved ordered ->
                 nodes.put(ordered.order().path(), new Node("", ordered.order().version()));
             case Event.IsrChangesObserved changes -> {
@@ -201,6 +233,7 @@ final class ModelZooKeeper {
     /** Applies a commit; a write that ZooKeeper would reject fails the test. */
     void apply(List<Write> writes) {
         for (Write write : writes) {
+            zxids.put(write.path(), lastZxid);
             switch (write) {
                 case Write.Create create -> create(create.path(), create.data());
                 case Write.Set set -> set(set);
@@ -215,7 +248,7 @@ final class ModelZooKeeper {
                 }
                 case Write.Require require -> assertThat(nodes).as("NONODE").containsKey(require.path());
                 case Write.Delete delete -> {
-                    assertThat(nodes.get(delete.path()).version()).isEqualTo(delete.expectedVersion());
+                    checkVersion(delete.path(), delete.expectedVersion());
                     nodes.remove(delete.path());
                 }
                 case Write.DeleteIfUnchanged consume ->
@@ -236,11 +269,68 @@ final class ModelZooKeeper {
     }
 
     private void set(Write.Set set) {
-        assertThat(nodes).as("NONODE").containsKey(set.path());
-        assertThat(nodes.get(set.path()).version())
-                .as("BADVERSION of " + set.path())
-                .isEqualTo(set.expectedVersion());
-        nodes.put(set.path(), Node.of(set.data(), set.expectedVersion() + 1));
+        checkVersion(set.path(), set.expectedVersion());
+        nodes.put(set.path(), Node.of(set.data(), nodes.get(set.path()).version() + 1));
+    }
+
+    private void checkVersion(String path, int expected) {
+        assertThat(has(path)).as("NONODE for " + path).isTrue();
+        assertThat(expected).as("BADVERSION of " + path).isIn(nodes.get(path).version(), Write.ANY_VERSION);
+    }
+
+    /** Fails unless a new controller would load what this image has. */
+    void assertHolds(ClusterImage image) {
+        ClusterImage topics = load(image.brokers().values());
+        StoredHistory history = history(topics);
+        ClusterImage loaded = history.addTo(topics);
+        assertThat(image.topicNames()).as("topics as loaded").isEqualTo(loaded.topicNames());
+        for (String name : loaded.topicNames()) {
+            assertThat(stored(image.topic(name))).as("topic %s as loaded", name).isEqualTo(loaded.topic(name));
+        }
+        assertThat(image.reassignmentOrders()).as("orders as loaded").isEqualTo(loaded.reassignmentOrders());
+        assertThat(image.producerIds()).as("producer ids as loaded").isEqualTo(loaded.producerIds());
+        assertThat(image.features()).as("features as loaded").isEqualTo(loaded.features());
+        assertThat(image.knownBrokers()).as("known brokers as loaded").isEqualTo(loaded.knownBrokers());
+        assertThat(claims(image)).as("claims as loaded").isEqualTo(claims(loaded));
+        assertThat(history.claims().keySet())
+                .as("groups with a znode")
+                .isEqualTo(
+                        claims(image).keySet().stream().map(PartitionGroup::of).collect(Collectors.toSet()));
+    }
+
+    private static Map<PartitionId, LeaderClaims> claims(ClusterImage image) {
+        return Maps.toMap(image.partitionsWithClaims(), image::claims);
+    }
+
+    /** The first event of a term, in which these brokers are live and those suspected. */
+    Event.ClusterLoaded takeover(Event.BrokersObserved brokers) {
+        register(brokers.brokers());
+        ClusterImage loaded =
+                load(brokers.brokers()).edit().setSuspected(brokers.suspected()).image();
+        return new Event.ClusterLoaded(loaded, new TreeMap<>(), history(loaded));
+    }
+
+    /** What a new controller would load besides this image. */
+    StoredHistory history(ClusterImage loaded) {
+        StateZxids.Editor written = StateZxids.NONE.edit();
+        PartitionSet.ofAll(loaded)
+                .forEach(partition -> written.set(
+                        partition,
+                        loaded.topic(partition.topic()).orElseThrow().partitionCount(),
+                        zxids.getOrDefault(PartitionStateZnode.path(partition), 0L)));
+        try {
+            SortedMap<PartitionGroup, LeaderClaimsZnode.Content> claims = new TreeMap<>();
+            for (String name : children(LeaderClaimsZnode.PARENT)) {
+                PartitionGroup group = LeaderClaimsZnode.group(name).orElseThrow();
+                String path = LeaderClaimsZnode.path(group);
+                claims.put(group, LeaderClaimsZnode.decode(path, nodes.get(path).data()));
+            }
+            KnownBrokers known =
+                    KnownBrokersZnode.decode(nodes.get(KnownBrokersZnode.PATH).data());
+            return new StoredHistory(known, claims, written.build(), true);
+        } catch (BadZnodeException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** The image that a new controller would load. */

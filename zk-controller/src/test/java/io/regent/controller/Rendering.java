@@ -1,6 +1,7 @@
 package io.regent.controller;
 
 import com.google.common.base.CaseFormat;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import java.util.ArrayList;
@@ -23,7 +24,9 @@ final class Rendering {
     private static String write(Write write) {
         String kind = CaseFormat.UPPER_CAMEL.to(
                 CaseFormat.LOWER_HYPHEN, write.getClass().getSimpleName());
-        String version = write instanceof Write.Set set ? " version " + set.expectedVersion() : "";
+        String version = write instanceof Write.Set set && set.expectedVersion() != Write.ANY_VERSION
+                ? " version " + set.expectedVersion()
+                : "";
         return kind + " " + write.path() + version;
     }
 
@@ -67,6 +70,23 @@ final class Rendering {
 
     private static String joined(List<String> words) {
         return words.stream().map(word -> " " + word).collect(Collectors.joining());
+    }
+
+    static String query(BrokerQuery query) {
+        return switch (query) {
+            case BrokerQuery.Settings settings -> settings.brokerId() + " Settings";
+            case BrokerQuery.LogEnds ends ->
+                ends.brokerId() + " LogEnds"
+                        + joined(ends.leaderEpochs().entrySet().stream()
+                                .map(each -> each.getKey() + "(epoch " + each.getValue() + ")")
+                                .toList());
+        };
+    }
+
+    static List<String> known(KnownBrokers known) {
+        return known.brokers().entrySet().stream()
+                .map(each -> each.getKey() + ":" + each.getValue().epoch())
+                .toList();
     }
 
     /** The parts of a response that scenarios check. */

@@ -12,12 +12,14 @@ import io.regent.controller.ControllerRequests.TopicRef;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
-import io.regent.metadata.MinIsrOverrides;
+import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ReassignmentOrders;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
@@ -32,7 +34,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs one scenario of a file: the initial cluster, then events, each with its expected results. After each event the
@@ -40,7 +44,11 @@ import java.util.stream.Collectors;
  *
  * <p>After a {@code when} line, a partition's line checks the fields that it names, and {@code answer} the whole response to
  * a request. {@code write} lines list all writes to ZooKeeper in order, and {@code send} lines all requests to brokers;
- * without such lines they are not checked. {@code write nothing} and {@code send nothing} expect none.
+ * without such lines they are not checked. {@code write nothing} and {@code send nothing} expect none. {@code query} lines list
+ * the queries in the same way, and {@code known} the known brokers. {@code answer later} expects that the response waits.
+ *
+ * <p>{@code when takeover} begins a new term from what ZooKeeper holds. Before it, {@code meanwhile} lines give states that a
+ * controller of Apache Kafka wrote.
  */
 final class Scenario {
 
@@ -55,26 +63,55 @@ final class Scenario {
     private final List<String> writes = new ArrayList<>();
     private final List<String> requests = new ArrayList<>();
 
+    private final List<String> queries = new ArrayList<>();
+    private int lastTerm = TERM.epoch();
+    private Outstanding outstanding = new Outstanding();
+    private Optional<ControllerResponse> response = Optional.empty();
+
     void play(List<String> lines) {
         for (String line : lines) {
-            Words words = new Words(line);
-            if (words.first().equals("when")) {
-                checkOutput();
-                begin();
-                Words event = new Words(line.trim().substring("when ".length()));
-                step(event(event), event.first().equals("seen"));
-            } else if (image == null) {
-                given.accept(words);
-            } else {
-                expect(line.trim(), words);
+            try {
+                play(line.trim(), new Words(line));
+            } catch (AssertionError e) {
+                throw new AssertionError("at or before '" + line.trim() + "': " + e.getMessage(), e);
             }
         }
         checkOutput();
     }
 
-    private void begin() {
+    private void play(String line, Words words) {
+        if (words.first().equals("when")) {
+            checkOutput();
+            Words event = new Words(line.substring("when ".length()));
+            begin(event.first().equals("elected") || event.first().equals("takeover"));
+            step(event(event), event.first().equals("seen"));
+        } else if (words.first().equals("meanwhile")) {
+            begin(true);
+            writeForeignState(words);
+        } else if (image == null) {
+            given.accept(words);
+        } else {
+            expect(line, words);
+        }
+    }
+
+    /** {@code meanwhile orders-0 leader=1 isr=1,2 zxid=30}. */
+    private void writeForeignState(Words words) {
+        PartitionId partition = Words.partition(words.second());
+        PartitionState state = image.state(partition)
+                .elect(words.number("leader", -1), words.replicas("isr"), LeaderRecovery.RECOVERED, ++lastTerm);
+        zooKeeper.writeState(partition, state, Long.parseLong(words.text("zxid")));
+    }
+
+    private Event takeover(Words words) {
+        controller = new Controller(given.settings(), new Term(1, ++lastTerm, lastTerm), given.unregistered());
+        outstanding = new Outstanding();
+        return zooKeeper.takeover(observed(words));
+    }
+
+    private void begin(boolean isTakeover) {
         if (image == null) {
-            image = given.image();
+            image = given.image(isTakeover);
             controller = new Controller(given.settings(), TERM, given.unregistered());
             zooKeeper = ModelZooKeeper.holding(image);
         }
@@ -101,30 +138,25 @@ final class Scenario {
         Invariants.check(decision.delta().before(), decision, true);
         commits.forEach(commit -> zooKeeper.apply(commit.writes()));
         image = decision.image();
-        ClusterImage loaded = zooKeeper.load(image.brokers().values());
-        for (String name : loaded.topicNames()) {
-            assertThat(ModelZooKeeper.stored(image.topic(name)))
-                    .as("topic %s as loaded", name)
-                    .isEqualTo(loaded.topic(name));
-        }
-        assertThat(image.topicNames()).as("topics as loaded").isEqualTo(loaded.topicNames());
-        assertThat(image.reassignmentOrders()).as("orders as loaded").isEqualTo(loaded.reassignmentOrders());
-        assertThat(image.producerIds()).as("producer ids as loaded").isEqualTo(loaded.producerIds());
-        assertThat(image.features()).as("features as loaded").isEqualTo(loaded.features());
+        response = outstanding.add(decision);
+        zooKeeper.assertHolds(image);
         if (!zooKeeper.markers().isEmpty() || image.deletions().isEmpty()) {
             assertThat(image.deletions().keySet()).containsAll(zooKeeper.markers());
         }
         writes.clear();
         requests.clear();
+        queries.clear();
     }
 
     private void expect(String line, Words words) {
         switch (words.first()) {
             case "answer" ->
-                assertThat(Rendering.answer(decision.response().orElseThrow()))
+                assertThat(response.map(Rendering::answer).orElse("later"))
                         .isEqualTo(line.substring("answer".length()).trim());
             case "write" -> writes.add(line.substring("write ".length()));
             case "send" -> requests.add(line.substring("send ".length()));
+            case "query" -> queries.add(line.substring("query ".length()));
+            case "known" -> assertThat(Rendering.known(image.knownBrokers())).isEqualTo(words.rest());
             case "because" ->
                 assertThat(decision.changes().stream()
                                 .map(Decision.Change::reason)
@@ -174,30 +206,50 @@ final class Scenario {
         if (words.has("stopping")) {
             assertThat(image.assignment(partition).stopping()).isEqualTo(words.replicas("stopping"));
         }
+        expectClaims(words, image.claims(partition));
         assertThat(state.recovery() == LeaderRecovery.RECOVERING)
                 .as("%s recovers", partition)
                 .isEqualTo(words.contains("recovering"));
     }
 
-    private void checkOutput() {
-        if (!writes.isEmpty()) {
-            List<String> expected = writes.equals(List.of("nothing")) ? List.of() : writes;
-            assertThat(Rendering.writes(commits)).isEqualTo(expected);
+    /** A line that names one kind of claim expects none of the other kinds. */
+    private static void expectClaims(Words words, LeaderClaims claims) {
+        if (words.has("eligible") || words.has("doubtful") || words.contains("no-claims")) {
+            assertThat(List.of(claims.eligible(), claims.recent(), claims.doubtful()))
+                    .as("eligible, recent and doubtful replicas")
+                    .isEqualTo(Stream.of("eligible", "recent", "doubtful")
+                            .map(key -> words.has(key) ? words.replicas(key) : Replicas.NONE)
+                            .toList());
         }
-        if (!requests.isEmpty()) {
-            List<String> expected = requests.equals(List.of("nothing")) ? List.of() : requests;
-            assertThat(Rendering.announcements(commits)).isEqualTo(expected);
+    }
+
+    private void checkOutput() {
+        checkLines(writes, () -> Rendering.writes(commits));
+        checkLines(requests, () -> Rendering.announcements(commits));
+        checkLines(
+                queries,
+                () -> decision.followUps().queries().stream()
+                        .map(Rendering::query)
+                        .toList());
+    }
+
+    private static void checkLines(List<String> expected, Supplier<List<String>> actual) {
+        if (!expected.isEmpty()) {
+            assertThat(actual.get()).isEqualTo(expected.equals(List.of("nothing")) ? List.of() : expected);
         }
     }
 
     private Event event(Words words) {
         return switch (words.first()) {
-            case "elected" -> new Event.ClusterLoaded(image, idsForTopicsWithoutOne());
+            case "elected" -> new Event.ClusterLoaded(image, idsForTopicsWithoutOne(), zooKeeper.history(image));
+            case "takeover" -> takeover(words);
+            case "log-ends" -> logEnds(words);
+            case "settings" ->
+                new Event.SettingsAnswered(
+                        Integer.parseInt(words.second()), words.number("epoch", -1), words.number("minIsr", 1));
+            case "timeout" -> outstanding.timeout();
             case "znode", "seen" -> new Event.TopicsObserved(List.of(observedTopic(words.second(), words)));
-            case "brokers" ->
-                new Event.BrokersObserved(
-                        observed(words.rest()),
-                        words.has("silent") ? Set.copyOf(Words.ids(words.text("silent"))) : Set.of());
+            case "brokers" -> observed(words);
             case "deletions" -> new Event.DeletionsObserved(Set.copyOf(words.rest()));
             case "orders" ->
                 new Event.ReassignmentsObserved(
@@ -219,8 +271,7 @@ final class Scenario {
             case "topic-config" ->
                 new Event.TopicConfigsObserved(new TreeMap<>(Map.of(words.second(), words.others())));
             case "broker-config" ->
-                new Event.BrokerConfigObserved(
-                        words.others(), new MinIsrOverrides(MinIsrOverrides.in(words.others()), Map.of()));
+                new Event.BrokerConfigObserved(words.others(), GivenCluster.minIsrOverrides(words.others()));
             case "producer-ids" -> new Event.ProducerIdsObserved(GivenCluster.producerIds(words));
             case "features" -> new Event.FeaturesObserved(GivenCluster.features(words));
             case "rebalance" -> new Event.RebalanceDue();
@@ -238,6 +289,23 @@ final class Scenario {
                         partitionsOf(words, "refused"));
             default -> request(words);
         };
+    }
+
+    /** {@code log-ends 2 orders-0=3:100} has the epoch and the offset. It responds to the broker's last query, or its {@code first}. */
+    private Event logEnds(Words words) {
+        int brokerId = Integer.parseInt(words.second());
+        List<BrokerQuery.LogEnds> sent = outstanding.queries().stream()
+                .flatMap(query -> query instanceof BrokerQuery.LogEnds ends ? Stream.of(ends) : Stream.empty())
+                .filter(query -> query.brokerId() == brokerId)
+                .toList();
+        assertThat(sent).as("queries to broker %d", brokerId).isNotEmpty();
+        BrokerQuery.LogEnds query = words.contains("first") ? sent.getFirst() : sent.getLast();
+        SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
+        words.others().forEach((partition, end) -> {
+            String[] parts = end.split(":", 2);
+            ends.put(Words.partition(partition), new LogEnd(Integer.parseInt(parts[0]), Long.parseLong(parts[1])));
+        });
+        return new Event.LogEndsAnswered(brokerId, query.brokerEpoch(), query.number(), ends);
     }
 
     private SortedMap<String, TopicId> idsForTopicsWithoutOne() {
@@ -393,16 +461,27 @@ final class Scenario {
         return topic;
     }
 
-    /** The live brokers, {@code id:epoch} each. Their other fields stay as they are in the image. */
-    private List<BrokerRegistration> observed(List<String> words) {
-        return words.stream()
-                .map(word -> {
-                    String[] parts = word.split(":", 2);
-                    int id = Integer.parseInt(parts[0]);
-                    return image.broker(id)
-                            .orElseGet(() -> GivenCluster.broker(id, 0, Optional.empty()))
-                            .withEpoch(Long.parseLong(parts[1]));
-                })
-                .toList();
+    /** The live brokers, and with {@code silent=1,2} the suspected ones. */
+    private Event.BrokersObserved observed(Words words) {
+        return new Event.BrokersObserved(
+                words.rest().stream().map(this::registration).toList(),
+                words.has("silent") ? Set.copyOf(Words.ids(words.text("silent"))) : Set.of());
+    }
+
+    /**
+     * {@code 1:21} is a registration without a mark, unless the image has it with one. A Regent broker is {@code 1:21:unclean}, or
+     * {@code 1:21:11} after a clean stop in epoch 11.
+     */
+    private BrokerRegistration registration(String word) {
+        String[] parts = word.split(":", 3);
+        int id = Integer.parseInt(parts[0]);
+        long epoch = Long.parseLong(parts[1]);
+        BrokerRegistration broker = image.isLive(id, epoch)
+                ? image.broker(id).orElseThrow()
+                : GivenCluster.broker(id, epoch, image.broker(id).flatMap(BrokerRegistration::rack));
+        return parts.length == 2
+                ? broker
+                : broker.withMark(new RegistrationMark(
+                        parts[2].equals("unclean") ? RegistrationMark.UNCLEAN : Long.parseLong(parts[2])));
     }
 }

@@ -35,8 +35,7 @@ class AdminZnodesTest {
     @BeforeEach
     void start() throws Exception {
         zk = new ZkFixture().withRoots();
-        // Led by a broker that is not the preferred one, and followed by one that is away.
-        zk.createTopic("orders", "[1,2]", 2, "[1,2]");
+        // Its only in-sync replica is away.
         zk.createTopic("away", "[1,9]", -1, "[9]");
     }
 
@@ -47,6 +46,15 @@ class AdminZnodesTest {
         TestNode.start(zk, 2);
         await().atMost(PATIENCE)
                 .until(() -> active.controller().status().image().brokers().size() == 2);
+        zk.create("/brokers/topics/orders", "{\"version\":1,\"partitions\":{\"0\":[1,2]}}");
+        await().atMost(PATIENCE).until(() -> state(ORDERS_0).hasLeader());
+    }
+
+    /** The state is written after the registrations, so neither broker counts as restarted. */
+    private void createTopicLedByItsSecondReplica() throws Exception {
+        register(1);
+        register(2);
+        zk.createTopic("orders", "[1,2]", 2, "[1,2]");
     }
 
     @AfterEach
@@ -73,8 +81,8 @@ class AdminZnodesTest {
 
     @Test
     void aPreferredElectionRequestedByZnodeIsHeldAndTheZnodeRemoved() throws Exception {
-        register(1);
-        active = TestNode.start(zk, 2);
+        createTopicLedByItsSecondReplica();
+        active = TestNode.start(zk, 3);
         await().atMost(PATIENCE).until(() -> state(ORDERS_0).exists());
         assertThat(state(ORDERS_0).leader()).as("before the election").isEqualTo(2);
         zk.create(
@@ -88,11 +96,11 @@ class AdminZnodesTest {
 
     @Test
     void aPreferredElectionRequestedBeforeTheTermIsHeld() throws Exception {
-        register(2);
+        createTopicLedByItsSecondReplica();
         zk.create(
                 "/admin/preferred_replica_election",
                 "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0}]}");
-        active = TestNode.start(zk, 1);
+        active = TestNode.start(zk, 3);
         awaitGone("/admin/preferred_replica_election");
         assertThat(zk.read(ORDERS_0_STATE)).contains("\"leader\":1");
     }
@@ -100,7 +108,6 @@ class AdminZnodesTest {
     @Test
     void anIsrWrittenByTheLeaderIsAdoptedAndAnnounced() throws Exception {
         startNodes();
-        await().atMost(PATIENCE).until(() -> state(ORDERS_0).hasLeader());
         int leader = state(ORDERS_0).leader();
         zk.set(
                 ORDERS_0_STATE,

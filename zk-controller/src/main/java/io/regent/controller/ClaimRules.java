@@ -34,7 +34,13 @@ final class ClaimRules {
         return new LeaderClaims(
                 eligible,
                 claims.recent().union(left.filter(isSuspected)),
-                claims.doubtful().without(state.isr()).filter(keepsLog));
+                claims.doubtful().filter(keepsLog));
+    }
+
+    /** The leader has added replicas to the ISR, so they have caught up. */
+    static LeaderClaims afterJoining(LeaderClaims claims, Replicas isr) {
+        return new LeaderClaims(
+                claims.eligible(), claims.recent(), claims.doubtful().without(isr));
     }
 
     /** A broker started without a clean stop before, so its replica may lack records. */

@@ -84,6 +84,7 @@ final class DecisionBuilder {
     /** Sets an ISR that the leader requested: the leader epoch stays. */
     void changeIsr(PartitionId partition, Replicas isr, LeaderRecovery recovery) {
         PartitionState after = editor.state(partition).withIsr(isr, recovery, term.epoch());
+        editor.setClaims(partition, ClaimRules.afterJoining(claims(partition), isr));
         setState(partition, after);
         changes.add(new Decision.Change(partition, Reason.ISR_CHANGED));
     }

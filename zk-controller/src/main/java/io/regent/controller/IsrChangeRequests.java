@@ -3,6 +3,7 @@ package io.regent.controller;
 import io.regent.controller.ControllerRequests.PartitionChange;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
@@ -92,7 +93,7 @@ final class IsrChangeRequests {
         learned.build().forEach(partition -> {
             builder.announceState(partition);
             // The ISR may have been large enough for a while.
-            builder.edit().setClaims(partition, builder.claims(partition).withEligible(Replicas.NONE));
+            builder.edit().setClaims(partition, LeaderClaims.NONE);
             decider.decide(partition);
         });
         event.notifications().forEach(builder::deleteZnode);

@@ -35,6 +35,9 @@ final class BrokerSafetyChecks {
     /** How often a second an error may make a leader retry the same request: each retry costs a write transaction. */
     private static final int MAX_RETRIES_PER_SECOND = 50;
 
+    /** How long a Regent broker may take to notice a suspicion: its ZooKeeper server may lag, and a read may be repeated. */
+    private static final long FENCING_MS = 5_000;
+
     private final SafetyChecks safetyChecks;
     private final SimClock clock;
     private final Consumer<String> onViolation;
@@ -44,6 +47,11 @@ final class BrokerSafetyChecks {
     private final Map<Long, Long> deathReportsMs = new HashMap<>();
     /** How often a leader retried at once, within one second. */
     private final Map<Leader, Retries> retriesAtOnce = new HashMap<>();
+
+    /** By broker, since when and when last it accepted writes although it could know of a suspicion. */
+    private final Map<Integer, Unfenced> unfenced = new HashMap<>();
+
+    private record Unfenced(long sinceMs, long seenMs) {}
 
     private record Leader(int broker, PartitionId partition) {}
 
@@ -86,6 +94,21 @@ final class BrokerSafetyChecks {
                     broker,
                     nowMs - old.sinceMs(),
                     safetyChecks.states().get(partition));
+        }
+    }
+
+    /** @param isSuspected whether this Regent broker reaches ZooKeeper, and is reported there or has lost its registration */
+    void acceptedWrite(int broker, boolean isSuspected) {
+        Unfenced before = unfenced.remove(broker);
+        long nowMs = clock.nowMs();
+        if (isSuspected) {
+            long sinceMs = before == null || nowMs - before.seenMs() > PAUSED_MS ? nowMs : before.sinceMs();
+            unfenced.put(broker, new Unfenced(sinceMs, nowMs));
+            check(
+                    nowMs - sinceMs <= FENCING_MS,
+                    "suspected broker {} has accepted writes for {} ms",
+                    broker,
+                    nowMs - sinceMs);
         }
     }
 

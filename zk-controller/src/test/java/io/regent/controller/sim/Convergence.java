@@ -138,6 +138,11 @@ final class Convergence {
                     && (replica.leader != id
                             || replica.partitionEpoch == state.version()
                             || world.safetyChecks().isRewritten(partition));
+            expect(
+                    !agrees || replica.leader != id || world.nodes().get(id).acceptsWrites(replica),
+                    "leader {} of {} is still fenced",
+                    id,
+                    partition);
             expect(agrees, "broker {} does not serve {} as in ZooKeeper: {}", id, partition, state);
         }
     }

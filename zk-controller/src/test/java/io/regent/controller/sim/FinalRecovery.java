@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class FinalRecovery {
 
     /** How long each of the two may take. */
-    private static final long HEALING_MS = 120_000;
+    private static final long HEALING_MS = 120_000 + SimController.RECOVERY_TIMEOUT_MS;
 
     private static final long LOOK_MS = 500;
 

@@ -83,6 +83,7 @@ class KafkaControllerBugsTest {
     @BeforeEach
     void start() {
         world = new SimWorld(SEED, false);
+        world.network().setLossy(false);
         await(() -> world.activeController().isPresent()
                 && world.activeController()
                                 .get()

@@ -25,6 +25,11 @@ final class RandomEvents {
     private static final int LONGEST_PAUSE_MS = 9_000;
     private static final int LONGEST_OUTAGE_MS = 8_000;
 
+    private static final int LONGEST_STAGGER_MS = 1_500;
+
+    /** Longer than an old leader may continue to accept writes. */
+    private static final int LONGEST_CUT_MS = 25_000;
+
     private static final int VERDICTS_IN_A_ROW = 12;
     private static final int LONGEST_STORM_MS = 4_000;
 
@@ -42,7 +47,7 @@ final class RandomEvents {
 
     /** Causes one random event, and lets some time pass. */
     void happen() {
-        switch (clock.chance(33)) {
+        switch (clock.chance(35)) {
             case 0, 1, 2, 3, 4, 5 -> create();
             case 6 -> expand();
             case 7 -> delete();
@@ -53,7 +58,7 @@ final class RandomEvents {
             case 14 -> manualWrites.orderReassignment();
             case 15, 16 -> kill();
             case 17 -> stop();
-            case 18 -> pause();
+            case 18 -> pause(oftenTheController(), clock.chance(LONGEST_PAUSE_MS));
             case 19, 20 -> disconnect();
             case 21 -> partitionFromZooKeeper();
             case 22 -> expire();
@@ -66,6 +71,8 @@ final class RandomEvents {
             case 29 -> changeAddresses();
             case 30 -> crash();
             case 31 -> manualWrites.recreateTopic();
+            case 32 -> staggeredDeaths();
+            case 33 -> pausesInTurn();
             default -> rareEvent();
         }
         if (clock.oneIn(12)) {
@@ -169,24 +176,59 @@ final class RandomEvents {
         if (node.isUp()) {
             world.trace().add("node " + node.id() + " is killed");
             node.kill();
-            if (clock.oneIn(2)) {
-                int dead = node.id();
-                world.nodes()
-                        .values()
-                        .forEach(other -> clock.after(20 + clock.chance(100), () -> {
-                            if (!node.isUp()) {
-                                other.suspect(dead);
-                            }
-                        }));
+            noticeDeath(node);
+        }
+    }
+
+    /** Half of the deaths are noticed by closed connections. */
+    private void noticeDeath(SimNode node) {
+        if (clock.oneIn(2)) {
+            world.nodes()
+                    .values()
+                    .forEach(other -> clock.after(20 + clock.chance(100), () -> {
+                        if (!node.isUp()) {
+                            other.suspect(node.id());
+                        }
+                    }));
+        }
+    }
+
+    /** Several nodes die within moments, some with their machines. */
+    private void staggeredDeaths() {
+        for (SimNode node : world.nodes().values()) {
+            if (!clock.oneIn(3)) {
+                clock.after(clock.chance(LONGEST_STAGGER_MS), () -> die(node));
             }
         }
+    }
+
+    private void die(SimNode node) {
+        if (node.isUp()) {
+            boolean losesPower = clock.oneIn(2);
+            world.trace().add("node " + node.id() + (losesPower ? " loses its power" : " is killed"));
+            if (losesPower) {
+                node.losePower();
+            } else {
+                node.kill();
+            }
+            noticeDeath(node);
+        }
+    }
+
+    /** One node pauses, and another one when the first is about to resume. */
+    private void pausesInTurn() {
+        int firstMs = clock.chance(SimNode.SESSION_TIMEOUT_MS);
+        SimNode second = node();
+        pause(node(), firstMs);
+        clock.after(Math.max(0, firstMs - 100), () -> pause(second, clock.chance(SimNode.SESSION_TIMEOUT_MS)));
     }
 
     private void crash() {
         SimNode node = oftenTheController();
         if (node.isUp()) {
             world.trace().add("the machine of node " + node.id() + " fails");
-            world.failedMachines().fail(node);
+            node.losePower();
+            noticeDeath(node);
             if (clock.oneIn(2)) {
                 node.start();
             }
@@ -229,10 +271,8 @@ final class RandomEvents {
         }
     }
 
-    private void pause() {
-        SimNode node = oftenTheController();
+    private void pause(SimNode node, int ms) {
         if (node.isRunning()) {
-            int ms = clock.chance(LONGEST_PAUSE_MS);
             world.trace().add("node " + node.id() + " is paused for " + ms + " ms");
             SimProcess process = node.process();
             process.pause();
@@ -319,17 +359,22 @@ final class RandomEvents {
 
     /** A node loses its network, or the network splits in two. The way to ZooKeeper may be another one. */
     private void isolate() {
-        int ms = clock.chance(LONGEST_OUTAGE_MS);
+        int ms = clock.chance(clock.oneIn(4) ? LONGEST_CUT_MS : LONGEST_OUTAGE_MS);
+        boolean isOneWay = clock.oneIn(3);
         Set<Integer> cutOff = new TreeSet<>(Set.of(oftenTheController().id()));
         if (clock.oneIn(3)) {
             world.nodes().keySet().stream().filter(id -> clock.oneIn(2)).forEach(cutOff::add);
         }
-        world.trace().add("nodes " + cutOff + " reach no others for " + ms + " ms");
+        world.trace().add("nodes " + cutOff + (isOneWay ? " hear" : " reach") + " no others for " + ms + " ms");
         for (int one : cutOff) {
             world.nodes().keySet().stream()
                     .filter(other -> !cutOff.contains(other))
                     .forEach(other -> {
-                        world.network().cut(one, other);
+                        if (isOneWay) {
+                            world.network().cutOneWay(other, one);
+                        } else {
+                            world.network().cut(one, other);
+                        }
                         clock.after(ms, () -> world.network().reconnect(one, other));
                     });
             if (clock.oneIn(2)) {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrParti
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Checks every change of the znodes, every state that a broker accepts and every acknowledged record, and reports a violation
+ * Checks every change of the znodes and every state that a broker accepts, and reports a violation
  * at once. It knows what clients requested, but not how the controller decides.
  */
 final class SafetyChecks {
@@ -32,12 +32,10 @@ final class SafetyChecks {
     private static final String TOPICS = TopicZnode.PARENT + "/";
     private static final String STATE = "/state";
 
-    private final boolean uncleanAllowed;
     private final Consumer<String> onViolation;
     private final Map<String, TopicZnode.Content> topics = new TreeMap<>();
     private final Map<PartitionId, PartitionState> states = new TreeMap<>();
     private final Map<Replica, Set<PartitionState>> history = new HashMap<>();
-    private final Map<Replica, List<Integer>> committed = new HashMap<>();
     private final Map<PartitionId, Set<Replicas>> requestedTargets = new HashMap<>();
     private final Set<PartitionId> cancelled = new HashSet<>();
     private final Map<Replica, Set<Integer>> requestedIsrMembers = new HashMap<>();
@@ -68,8 +66,7 @@ final class SafetyChecks {
         }
     }
 
-    SafetyChecks(boolean uncleanAllowed, Consumer<String> onViolation) {
-        this.uncleanAllowed = uncleanAllowed;
+    SafetyChecks(Consumer<String> onViolation) {
         this.onViolation = onViolation;
     }
 
@@ -222,36 +219,30 @@ final class SafetyChecks {
         return removedByHand.containsKey(topic);
     }
 
-    /** A leader acknowledges all records of its log. */
-    void committed(Uuid topicId, PartitionId partition, int broker, SimLog log) {
-        TopicId id = new TopicId(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits());
-        List<Integer> before = committed.getOrDefault(Replica.of(id, partition.partition()), List.of());
-        check(
-                uncleanAllowed
-                        || removedByHand
-                                .getOrDefault(partition.topic(), Set.of())
-                                .contains(id)
-                        || log.startsWith(before),
-                "acknowledged records of {} are lost: leader {} has {}, acknowledged were {}",
-                partition,
-                broker,
-                log.records(),
-                before);
-        if (before.size() != log.records().size() || uncleanAllowed) {
-            committed.put(Replica.of(id, partition.partition()), List.copyOf(log.records()));
-        }
+    /** Whether the topic with this id was removed by hand. */
+    boolean wasRemovedByHand(String topic, Uuid id) {
+        return removedByHand
+                .getOrDefault(topic, Set.of())
+                .contains(new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits()));
     }
 
-    /** A machine has failed: acknowledged records that are in none of these in-sync logs are lost. */
-    void copiesAreLeft(PartitionId partition, List<SimLog> inSync) {
-        committed.computeIfPresent(
-                Replica.of(idOf(partition.topic()), partition.partition()),
-                (any, records) -> records.subList(
-                        0,
-                        inSync.stream()
-                                .mapToInt(log -> log.sameAs(records))
-                                .max()
-                                .orElse(0)));
+    Uuid uuidOf(String topic) {
+        return new Uuid(idOf(topic).mostSignificantBits(), idOf(topic).leastSignificantBits());
+    }
+
+    Assignment assignment(PartitionId partition) {
+        return topic(partition.topic())
+                .filter(topic -> partition.partition() < topic.assignments().length)
+                .map(topic -> topic.assignments()[partition.partition()])
+                .orElse(Assignment.NONE);
+    }
+
+    /** Whether the leader of this state has requested an ISR with this broker. */
+    boolean wasRequestedForIsr(PartitionId partition, PartitionState state, int broker) {
+        return requestedIsrMembers
+                .getOrDefault(
+                        new Replica(idOf(partition.topic()), partition.partition(), state.leaderEpoch()), Set.of())
+                .contains(broker);
     }
 
     /** A transaction was committed. */
@@ -432,16 +423,6 @@ final class SafetyChecks {
                 partition,
                 before,
                 after);
-        if (after.hasLeader() && !before.isr().contains(after.leader())) {
-            Set<Integer> requested = requestedIsrMembers.getOrDefault(
-                    new Replica(id, partition.partition(), before.leaderEpoch()), Set.of());
-            check(
-                    uncleanAllowed || requested.contains(after.leader()),
-                    "unclean leader of {}: {}, then {}",
-                    partition,
-                    before,
-                    after);
-        }
     }
 
     private void isDurable(TopicId topic, PartitionId partition, PartitionState state) {

@@ -48,6 +48,7 @@ final class SimBroker {
     private static final int NOBODY = -1;
 
     private final SimNode node;
+    private final int minIsr;
     private final SafetyChecks safetyChecks;
     private final BrokerSafetyChecks brokerWitness;
     private final Map<PartitionId, SimDisk.Stored> disk;
@@ -77,6 +78,15 @@ final class SimBroker {
         /** The request was refused: the leader waits for the next LeaderAndIsr. */
         boolean refused;
 
+        /** The broker epochs of the requested members, when they had caught up; Regent's leaders send them (KIP-903). */
+        Map<Integer, Long> requestedEpochs = Map.of();
+
+        /** The broker epoch of the last LeaderAndIsr that named this broker as the leader. */
+        long confirmedEpoch = -1;
+
+        /** A producer waits for the last record, which this broker has appended as the leader that it still is. */
+        boolean hasWaitingProducer;
+
         Replica(Uuid topicId, SimLog log) {
             this.topicId = topicId;
             this.log = log;
@@ -85,6 +95,7 @@ final class SimBroker {
 
     SimBroker(SimNode node, SimWorld world, SimDisk disk) {
         this.node = node;
+        this.minIsr = world.minIsr();
         this.safetyChecks = world.safetyChecks();
         this.brokerWitness = world.brokerSafetyChecks();
         this.disk = disk.stored();
@@ -104,13 +115,12 @@ final class SimBroker {
 
     /** Where the replica's log ends; empty until a LeaderAndIsr has named it. */
     Optional<LogEnd> logEnd(PartitionId partition) {
-        return Optional.ofNullable(replicas.get(partition))
-                .map(replica -> new LogEnd(NO_EPOCH, replica.log.records().size()));
+        return Optional.ofNullable(replicas.get(partition)).map(replica -> replica.log.end());
     }
 
     /** The static {@code min.insync.replicas}. */
     int minIsr() {
-        return 1;
+        return minIsr;
     }
 
     /** The controller according to the last UpdateMetadata, if that had an address for it. */
@@ -168,9 +178,17 @@ final class SimBroker {
                         .add(new LeaderAndIsrPartitionError()
                                 .setPartitionIndex(state.partitionIndex())
                                 .setErrorCode(become(state, id).code()));
+                confirmLeader(state, request.brokerEpoch());
             });
         }
         return new LeaderAndIsrResponse(data, request.version());
+    }
+
+    private void confirmLeader(LeaderAndIsrPartitionState state, long brokerEpoch) {
+        Replica replica = replicas.get(new PartitionId(state.topicName(), state.partitionIndex()));
+        if (replica != null && state.leader() == node.id() && state.leaderEpoch() == replica.leaderEpoch) {
+            replica.confirmedEpoch = Math.max(replica.confirmedEpoch, brokerEpoch);
+        }
     }
 
     private Errors become(LeaderAndIsrPartitionState state, Uuid topicId) {
@@ -236,6 +254,7 @@ final class SimBroker {
     }
 
     private static void apply(LeaderAndIsrPartitionState state, Replica replica) {
+        replica.hasWaitingProducer &= replica.leader == state.leader();
         replica.leader = state.leader();
         replica.leaderEpoch = state.leaderEpoch();
         replica.partitionEpoch = state.partitionEpoch();

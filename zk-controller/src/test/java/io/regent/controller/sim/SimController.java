@@ -27,6 +27,9 @@ final class SimController {
     /** The longest time for which the cause of a wrong report lasts. */
     private static final int LONGEST_MISTAKE_MS = 3_000;
 
+    /** Longer than a simulated node stays away, so that no check needs an exception for a wait that ends. */
+    static final long RECOVERY_TIMEOUT_MS = 60_000;
+
     private final SimWorld world;
     private final SimNode node;
     private final SimProcess process;
@@ -69,7 +72,8 @@ final class SimController {
                                 (short) 2,
                                 true,
                                 10,
-                                ControllerSettings.DEFAULTS.features()),
+                                ControllerSettings.DEFAULTS.features(),
+                                RECOVERY_TIMEOUT_MS),
                         true,
                         10_000),
                 new LoopPorts(store, channels, peers, new SimThread(process, world::failed)),
@@ -94,6 +98,7 @@ final class SimController {
 
     /** The witnesses' verdict against this node has begun or ended. */
     private void verdictChanged(boolean suspected) {
+        node.reported(suspected);
         if (suspected) {
             world.counters().silentWasFound();
         }

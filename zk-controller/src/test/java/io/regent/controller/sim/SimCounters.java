@@ -112,7 +112,6 @@ final class SimCounters {
                 && !node.loop().status().image().brokers().isEmpty();
         if (loads && isActive && nodeOf(winner).equals(Optional.of(node))) {
             loads = false;
-            world.failedMachines().termBegins();
             int states = world.safetyChecks().states().size();
             boolean warm = states > 0 && 2 * (statesRead(node) - readBefore) <= states;
             counts = counts.plus(new Counts(1, warm ? 1 : 0, 0, 0, 0, 0, 0, 0));

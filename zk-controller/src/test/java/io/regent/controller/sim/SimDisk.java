@@ -1,6 +1,7 @@
 package io.regent.controller.sim;
 
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.RegistrationMark;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
@@ -9,6 +10,9 @@ import org.apache.kafka.common.Uuid;
 final class SimDisk {
 
     private final SortedMap<PartitionId, Stored> stored = new TreeMap<>();
+
+    /** The broker epoch of the last clean stop, until the next start. */
+    private long cleanEpoch = RegistrationMark.UNCLEAN;
 
     /** The log of one replica of one topic. */
     static final class Stored {
@@ -49,6 +53,19 @@ final class SimDisk {
 
     SortedMap<PartitionId, Stored> stored() {
         return stored;
+    }
+
+    /** The broker stops cleanly, unless a log directory has failed. */
+    void closeCleanly(long brokerEpoch) {
+        stored.values().forEach(each -> each.log.flush());
+        cleanEpoch = stored.values().stream().anyMatch(Stored::isFailed) ? RegistrationMark.UNCLEAN : brokerEpoch;
+    }
+
+    /** The broker starts. */
+    RegistrationMark open() {
+        RegistrationMark mark = new RegistrationMark(cleanEpoch);
+        cleanEpoch = RegistrationMark.UNCLEAN;
+        return mark;
     }
 
     /** The machine fails: unflushed records are lost. */

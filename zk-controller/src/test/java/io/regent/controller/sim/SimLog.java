@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.metadata.LogEnd;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +11,10 @@ import java.util.List;
 final class SimLog {
 
     private final List<Integer> records = new ArrayList<>();
+
+    /** The leader epoch of each record. */
+    private final List<Integer> epochs = new ArrayList<>();
+
     private int flushed;
     private boolean cut;
 
@@ -17,14 +22,20 @@ final class SimLog {
         return records;
     }
 
-    void append(int record) {
+    void append(int record, int leaderEpoch) {
         records.add(record);
+        epochs.add(leaderEpoch);
+    }
+
+    LogEnd end() {
+        return new LogEnd(epochs.isEmpty() ? -1 : epochs.getLast(), records.size());
     }
 
     /** Copies the leader's log and truncates records that the leader does not have. */
     void follow(SimLog leader) {
         cut = false;
         truncateTo(sameAs(leader.records));
+        epochs.addAll(leader.epochs.subList(records.size(), leader.records.size()));
         records.addAll(leader.records.subList(records.size(), leader.records.size()));
     }
 
@@ -40,6 +51,7 @@ final class SimLog {
 
     private void truncateTo(int size) {
         records.subList(size, records.size()).clear();
+        epochs.subList(size, epochs.size()).clear();
         flushed = Math.min(flushed, size);
     }
 
@@ -56,9 +68,5 @@ final class SimLog {
     /** Whether a machine failure lost records that were not fetched again since. */
     boolean isCut() {
         return cut;
-    }
-
-    boolean startsWith(List<Integer> first) {
-        return sameAs(first) == first.size();
     }
 }

@@ -20,6 +20,9 @@ final class SimNetwork {
     /** How long a client or broker waits for a response. */
     private static final long REQUEST_TIMEOUT_MS = 3_000;
 
+    /** A kernel repeats what was sent on a connection that was closed without a reset, as Kafka's brokers close theirs. */
+    private static final int LATEST_MS = 12_000;
+
     private static final int LOST_ONE_IN = 12;
 
     private final SimClock clock;
@@ -125,6 +128,14 @@ final class SimNetwork {
         deliver(from, to, request, end);
         if (lossy && clock.oneIn(LOST_ONE_IN)) {
             deliver(from, to, request, end);
+        }
+        if (lossy && from.isPresent() && clock.oneIn(LOST_ONE_IN)) {
+            SimProcess receiver = to.process();
+            clock.after(clock.chance(LATEST_MS), () -> {
+                if (to.process() == receiver) {
+                    deliver(from, to, request, end);
+                }
+            });
         }
     }
 

@@ -6,6 +6,7 @@ import io.regent.controller.loop.PeerWatch;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.BrokerRegistrar;
+import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.znode.BrokerZnode;
@@ -50,6 +51,16 @@ final class SimNode {
     private Optional<BrokerRegistrar> regentRegistration;
     private Optional<SimController> simController;
     private SimBroker broker;
+    private Optional<WriteFence> fence = Optional.empty();
+
+    /** Whether the witnesses report this node, as far as it has seen. */
+    private boolean reported;
+
+    /** When it last was stopping, or had lost its process or its session. */
+    private long goneMs = Long.MIN_VALUE;
+
+    private boolean stopping;
+    private long registeredSession;
     /** Changes with the addresses that the broker advertises. */
     private int addresses;
 
@@ -116,6 +127,11 @@ final class SimNode {
     }
 
     void start() {
+        if (process != null) {
+            markGone();
+        }
+        stopping = false;
+        reported = false;
         process = new SimProcess(world.clock());
         session = new SimSession(
                 world.zooKeeper(),
@@ -142,15 +158,18 @@ final class SimNode {
     }
 
     private void startRegentNode() {
+        WriteFence writeFence =
+                new WriteFence(() -> regentRegistration.orElseThrow().registerAgain());
+        fence = Optional.of(writeFence).filter(any -> role.isBroker());
         BrokerRegistrar registrar = new BrokerRegistrar(
-                session, role.isBroker() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS, epoch -> {});
+                session, role.isBroker() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS, writeFence);
         brokerEpoch = registrar::epoch;
         kafkaRegistration = Optional.empty();
         regentRegistration = Optional.of(registrar);
         SimController mine = new SimController(world, this, registrar, registration());
         simController = Optional.of(mine);
         session.open();
-        var unused = registrar.register(registration());
+        var unused = registrar.register(registration().withMark(disk.open()));
         mine.start(registration());
     }
 
@@ -177,6 +196,7 @@ final class SimNode {
     /** A log directory fails under some of the replicas; the broker notifies the controller as soon as it can. */
     void failLogDirectory(int remainder) {
         broker.failLogDirectory(remainder);
+        world.recordChecks().copiesWereLost();
         report(process);
     }
 
@@ -227,6 +247,46 @@ final class SimNode {
         return simController.isPresent() ? loop().status().controllerId() : broker.controller();
     }
 
+    /** The witnesses' verdict against this node has begun or ended. */
+    void reported(boolean suspected) {
+        reported = suspected;
+        fence.ifPresent(own -> session.thread().execute(() -> own.suspected(suspected)));
+    }
+
+    /** Whether this Regent broker can know that others may lead in its place. */
+    boolean knowsOfSuspicion() {
+        return fence.isPresent() && !stopping && session.isConnected() && (reported || !isRegistered());
+    }
+
+    boolean acceptsWrites(SimBroker.Replica led) {
+        return fence.map(own -> own.trusts(led.confirmedEpoch)).orElse(true);
+    }
+
+    /** Its process or its session has ended. */
+    private void markGone() {
+        goneMs = world.clock().nowMs();
+    }
+
+    /** Whether it has been stopping, or without a session or a process of its registration, at any time since then. */
+    boolean wasGoneSince(long sinceMs) {
+        return stopping || goneMs >= sinceMs || !world.zooKeeper().isAlive(registeredSession);
+    }
+
+    /** A registration of this node was created by this session. */
+    void registeredBy(long sessionId) {
+        if (registeredSession != sessionId && registeredSession != 0) {
+            markGone();
+        }
+        registeredSession = sessionId;
+    }
+
+    /** The machine fails, and the unflushed ends of its logs are lost. */
+    void losePower() {
+        kill();
+        disk.loseUnflushed();
+        world.recordChecks().copiesWereLost();
+    }
+
     /** Kills the process. */
     void kill() {
         if (isUp()) {
@@ -237,6 +297,7 @@ final class SimNode {
 
     /** Shuts the process down: controlled shutdown first, then it deregisters, and closes its session last. */
     void stop() {
+        stopping = true;
         SimProcess current = process;
         OptionalInt controller = controller();
         if (controller.isPresent() && role.isBroker()) {
@@ -259,6 +320,7 @@ final class SimNode {
         var unused = withdrawn.thenRun(() -> {
             simController.ifPresent(SimController::resign);
             current.after(END_MS, () -> {
+                disk.closeCleanly(brokerEpoch());
                 session.close();
                 kill();
             });

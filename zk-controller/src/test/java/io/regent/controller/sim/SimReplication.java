@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /**
  * A simulated broker as a leader: it appends records, checks which replicas follow, acknowledges, and sends AlterPartition.
@@ -57,19 +58,31 @@ final class SimReplication {
     private void lead(PartitionId partition, SimBroker.Replica replica) {
         Replicas inSync =
                 replica.replicas.filter(other -> other == node.id() || world.fetch(node, other, partition, replica));
-        if (inSync.containsAll(replica.isr.union(replica.requestedIsr))) {
-            world.safetyChecks().committed(replica.topicId, partition, node.id(), replica.log);
+        boolean hasMinIsr = replica.isr.size() >= Math.min(broker.minIsr(), replica.replicas.size());
+        if (replica.hasWaitingProducer && hasMinIsr && inSync.containsAll(replica.isr.union(replica.requestedIsr))) {
+            world.recordChecks().acknowledged(partition, node.id(), replica);
+            replica.hasWaitingProducer = false;
         }
-        replica.log.append(world.nextRecord());
-        world.acknowledgedByLeaderOnly(node, partition, replica);
+        if (node.acceptsWrites(replica)) {
+            replica.log.append(world.nextRecord(), replica.leaderEpoch);
+            replica.hasWaitingProducer = true;
+            world.acknowledgedByLeaderOnly(node, partition, replica);
+        }
         boolean recovers = replica.recovery == LeaderRecovery.RECOVERING;
         boolean isAsIs = inSync.size() == replica.isr.size() && inSync.containsAll(replica.isr);
         if (replica.requestedIsr.isEmpty() && (!isAsIs || recovers)) {
             replica.requestedIsr = recovers ? replica.isr : inSync;
+            replica.requestedEpochs = node.role().isKafka() ? Map.of() : brokerEpochs(replica.requestedIsr);
         }
         if (!replica.requestedIsr.isEmpty() && !replica.inFlight && !replica.refused) {
             alter(partition, replica);
         }
+    }
+
+    private Map<Integer, Long> brokerEpochs(Replicas members) {
+        return members.stream()
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> world.nodes().get(id).brokerEpoch()));
     }
 
     private void alter(PartitionId partition, SimBroker.Replica replica) {
@@ -87,7 +100,7 @@ final class SimReplication {
                 replica.partitionEpoch,
                 replica.requestedIsr,
                 LeaderRecovery.RECOVERED,
-                Map.of());
+                replica.requestedEpochs);
         int leaderEpoch = replica.leaderEpoch;
         replica.inFlight = true;
         world.requestFromBroker(

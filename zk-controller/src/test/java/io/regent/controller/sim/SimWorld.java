@@ -5,8 +5,10 @@ import io.regent.controller.Event;
 import io.regent.controller.loop.Candidacy;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.TopicZnode;
@@ -40,7 +42,8 @@ final class SimWorld implements AutoCloseable {
     private final SimNetwork network;
     private final SafetyChecks safetyChecks;
     private final BrokerSafetyChecks brokerSafetyChecks;
-    private final MachineFailures failedMachines;
+    private final RecordChecks recordChecks;
+    private final int minIsr;
     private final SimCounters counters = new SimCounters(this);
     private final SimHeartbeats heartbeats;
     private final boolean uncleanAllowed;
@@ -63,14 +66,16 @@ final class SimWorld implements AutoCloseable {
         this.trace = SimTrace.begin(clock, traced);
         this.uncleanAllowed = clock.oneIn(6);
         this.silenceTimeoutMs = clock.oneIn(4) ? 0 : SHORTEST_SILENCE_MS + clock.chance(LONGEST_SILENCE_MS);
-        this.safetyChecks = new SafetyChecks(uncleanAllowed, this::violate);
+        this.safetyChecks = new SafetyChecks(this::violate);
+        this.minIsr = clock.oneIn(3) ? 1 : 2;
         this.brokerSafetyChecks = new BrokerSafetyChecks(safetyChecks, clock, this::violate);
         this.zooKeeper = new SimZooKeeper(clock);
-        this.failedMachines = new MachineFailures(this);
+        this.recordChecks = new RecordChecks(this);
         this.network = new SimNetwork(clock);
         zooKeeper.observe(this::traceTxn);
         zooKeeper.observe(safetyChecks::agreed);
-        zooKeeper.observe(failedMachines::agreed);
+        zooKeeper.observe(this::noteRegistrations);
+        zooKeeper.observe(recordChecks::agreed);
         zooKeeper.observe(counters::agreed);
         makeRoots();
         addNodes(3 + clock.chance(3));
@@ -152,8 +157,13 @@ final class SimWorld implements AutoCloseable {
         return brokerSafetyChecks;
     }
 
-    MachineFailures failedMachines() {
-        return failedMachines;
+    RecordChecks recordChecks() {
+        return recordChecks;
+    }
+
+    /** The static {@code min.insync.replicas} of all brokers. */
+    int minIsr() {
+        return minIsr;
     }
 
     SimCounters counters() {
@@ -198,6 +208,14 @@ final class SimWorld implements AutoCloseable {
 
     void failed(RuntimeException e) {
         violate("a task failed: " + e + " at " + (e.getStackTrace().length > 0 ? e.getStackTrace()[0] : "?"));
+    }
+
+    private void noteRegistrations(SimZooKeeper.Txn txn) {
+        txn.changes().stream()
+                .filter(SimTree.Change::isCreation)
+                .forEach(change -> nodes.values().stream()
+                        .filter(node -> change.path().equals(BrokerZnode.path(node.id())))
+                        .forEach(node -> node.registeredBy(txn.session())));
     }
 
     private void traceTxn(SimZooKeeper.Txn txn) {
@@ -258,25 +276,20 @@ final class SimWorld implements AutoCloseable {
                         .filter(active -> canNotify(active, leader))
                         .isPresent();
         brokerSafetyChecks.acknowledgedAlone(leader.id(), partition, isOld);
+        brokerSafetyChecks.acceptedWrite(leader.id(), leader.knowsOfSuspicion());
     }
 
     private boolean canNotify(SimNode active, SimNode broker) {
         return broker.isRegistered()
                 && !broker.ignoresControllers()
                 && !network.isCut(active, broker)
-                && isKnown(broker);
+                && isKnown(active.loop().status().image(), broker);
     }
 
-    /** Whether the active controller knows the present broker epoch of this broker. */
-    boolean isKnown(SimNode broker) {
-        return activeController()
-                .filter(active -> active.loop()
-                        .status()
-                        .image()
-                        .broker(broker.id())
-                        .filter(known -> broker.isRegistered() && known.epoch() == broker.brokerEpoch())
-                        .isPresent())
-                .isPresent();
+    /** Whether the controller knows the present broker epoch of this broker, as live or as suspected. */
+    private static boolean isKnown(ClusterImage image, SimNode broker) {
+        return image.isLive(broker.id(), broker.brokerEpoch())
+                || (image.isSuspected(broker.id()) && image.knownBrokers().has(broker.id(), broker.brokerEpoch()));
     }
 
     /** A broker sends a request to the node that it knows as the controller. */

@@ -10,7 +10,7 @@ public record LogEnd(int epoch, long offset) {
 
     /** By epoch, then by offset. By offset alone if an epoch is unknown, as after retention has deleted all records. */
     public boolean isLongerThan(LogEnd other) {
-        return epoch == other.epoch || epoch < 0 || other.epoch < 0 ? offset > other.offset : epoch > other.epoch;
+        return (epoch == other.epoch || epoch < 0 || other.epoch < 0) ? offset > other.offset : epoch > other.epoch;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.regent.metadata.znode;
 
+import com.google.common.primitives.Ints;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -19,7 +21,7 @@ public final class RegentNodeZnodes {
     public static final String PREFERRED = "/regent/preferred";
 
     /** An id with at most so many digits fits an int. */
-    private static final Pattern ID = Pattern.compile("\\d{1,9}");
+    private static final Pattern ID = Pattern.compile("\\d{1,10}");
 
     private RegentNodeZnodes() {}
 
@@ -27,7 +29,8 @@ public final class RegentNodeZnodes {
     public static Set<Integer> ids(Collection<String> children) {
         return children.stream()
                 .filter(ID.asMatchPredicate())
-                .map(Integer::valueOf)
+                .map(Ints::tryParse)
+                .filter(Objects::nonNull)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.metadata.znode;
 
+import com.google.common.primitives.Ints;
 import io.regent.metadata.RegistrationMark;
 import java.io.IOException;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public final class RegistrationMarkZnode {
 
     private static final int FORMAT_VERSION = 2;
 
-    private static final Pattern NAME = Pattern.compile("(\\d{1,9})-.*");
+    private static final Pattern NAME = Pattern.compile("(\\d{1,10})-.*");
 
     private RegistrationMarkZnode() {}
 
@@ -29,7 +30,8 @@ public final class RegistrationMarkZnode {
     /** The broker id in the name of a mark; empty for any other name. */
     public static OptionalInt brokerId(String name) {
         Matcher matcher = NAME.matcher(name);
-        return matcher.matches() ? OptionalInt.of(Integer.parseInt(matcher.group(1))) : OptionalInt.empty();
+        Integer id = matcher.matches() ? Ints.tryParse(matcher.group(1)) : null;
+        return id == null ? OptionalInt.empty() : OptionalInt.of(id);
     }
 
     public static byte[] encode(RegistrationMark mark) {

@@ -8,6 +8,7 @@ import io.regent.controller.ControllerRequests.RandomValues;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
@@ -15,15 +16,19 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
+import io.regent.metadata.znode.KnownBrokersZnode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommitsTest {
 
@@ -151,6 +156,96 @@ class CommitsTest {
         for (int number = 0; number < 900; number++) {
             assertThat(completed.state(number).hasLeader()).isTrue();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 60})
+    void claimsAreInTheSameBoundedCommitAsTheirState(int replicas) {
+        ClusterImage image = guardedCluster(replicas);
+        ModelZooKeeper zooKeeper = ModelZooKeeper.holding(image);
+
+        // The first step creates the znodes of the claims, and the second overwrites them.
+        for (List<BrokerRegistration> live : List.of(BROKERS.subList(0, 2), BROKERS.subList(1, 2))) {
+            Decision decision = controller.step(image, new Event.BrokersObserved(live));
+            List<Commit> commits = commits(decision);
+            assertThat(commits).as("about one commit for each group at most").hasSizeLessThan(10);
+            for (Commit commit : commits) {
+                assertThat(commit.writes()).hasSizeLessThanOrEqualTo(WriteLimits.MAX_COMMIT_WRITES);
+                assertThat(commit.writes().stream().mapToInt(Write::sizeBytes).sum())
+                        .isLessThanOrEqualTo(WriteLimits.MAX_COMMIT_BYTES);
+                zooKeeper.apply(commit.writes());
+                assertClaimsMatchStates(zooKeeper, decision);
+            }
+            image = decision.image();
+            zooKeeper.assertHolds(image);
+            assertThat(image.partitionsWithClaims()).hasSize(1000);
+        }
+    }
+
+    /** A new controller would find each partition as it was before the decision or after it, with the claims of that time. */
+    private static void assertClaimsMatchStates(ModelZooKeeper zooKeeper, Decision decision) {
+        ClusterImage topics = zooKeeper.load(BROKERS);
+        ClusterImage loaded = zooKeeper.history(topics).addTo(topics);
+        PartitionSet.ofAll(loaded).forEach(partition -> {
+            boolean isWritten = loaded.state(partition).equals(decision.image().state(partition));
+            ClusterImage expected =
+                    isWritten ? decision.image() : decision.delta().before();
+            assertThat(loaded.claims(partition)).as("claims of %s", partition).isEqualTo(expected.claims(partition));
+        });
+    }
+
+    @Test
+    void aRestartIsStoredAsKnownOnlyAfterAllThatItChanges() {
+        Decision decision = controller.step(guardedCluster(3), new Event.BrokersObserved(withFirstRestarted()));
+
+        List<Commit> writing =
+                commits(decision).stream().filter(c -> !c.writes().isEmpty()).toList();
+
+        assertThat(writing).hasSizeGreaterThan(2);
+        assertThat(writing.getLast().afterAllBefore()).isTrue();
+        assertThat(writing.getLast().writes()).map(Write::path).containsExactly(KnownBrokersZnode.PATH);
+        assertThat(writing.subList(0, writing.size() - 1))
+                .flatMap(Commit::writes)
+                .map(Write::path)
+                .doesNotContain(KnownBrokersZnode.PATH);
+    }
+
+    @Test
+    void aControllerThatDiesWhileItHandlesARestartLeavesTheRestToTheNextOne() {
+        ClusterImage image = guardedCluster(3);
+        Event.BrokersObserved restarted = new Event.BrokersObserved(withFirstRestarted());
+        List<Commit> commits = commits(controller.step(image, restarted));
+
+        for (int durable = 0; durable <= commits.size(); durable++) {
+            ModelZooKeeper zooKeeper = ModelZooKeeper.holding(image);
+            zooKeeper.register(restarted.brokers());
+            commits.subList(0, durable).forEach(commit -> zooKeeper.apply(commit.writes()));
+            Controller next = new Controller(ControllerSettings.DEFAULTS, new Term(2, 8, 71));
+            ClusterImage after =
+                    next.step(ClusterImage.EMPTY, zooKeeper.takeover(restarted)).image();
+
+            PartitionSet.ofAll(after).forEach(partition -> {
+                assertThat(after.state(partition).isr()).isEqualTo(Replicas.of(2, 3));
+                assertThat(after.claims(partition).eligible()).isEqualTo(Replicas.NONE);
+            });
+        }
+    }
+
+    private static List<BrokerRegistration> withFirstRestarted() {
+        return List.of(broker(1).withEpoch(21), broker(2), broker(3));
+    }
+
+    /** Known brokers, and 1,000 partitions that need all their replicas in sync. */
+    private static ClusterImage guardedCluster(int replicas) {
+        SortedMap<Integer, KnownBrokers.Entry> known = new TreeMap<>();
+        BROKERS.forEach(broker -> known.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), replicas)));
+        Replicas ids = Replicas.of(IntStream.range(0, replicas)
+                .map(i -> i < BROKERS.size() ? 1 + i : Integer.MAX_VALUE - i)
+                .toArray());
+        return ClusterImage.of(BROKERS, List.of(topic("orders", 1000, ids)), Set.of())
+                .edit()
+                .loadKnownBrokers(new KnownBrokers(TERM.epoch(), known), true)
+                .image();
     }
 
     @Test

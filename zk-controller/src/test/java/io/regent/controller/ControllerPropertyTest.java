@@ -11,6 +11,7 @@ import io.regent.controller.ControllerRequests.RandomValues;
 import io.regent.controller.ControllerRequests.TopicRef;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.MinIsrOverrides;
@@ -353,11 +354,33 @@ class ControllerPropertyTest {
                             id, broker.epoch(), all.minus(PartitionSet.of(failed)), PartitionSet.of(failed))));
         }
 
+        /** A broker that starts without a clean stop leads an existing partition only by an election of the longest log. */
+        private static void checkCrashedLeaders(Decision decision) {
+            ClusterImage before = decision.delta().before();
+            KnownBrokers known = before.knownBrokers();
+            PartitionSet.ofAll(before).forEach(partition -> {
+                boolean hasCrashed = decision.image()
+                        .broker(decision.image().state(partition).leader())
+                        .filter(leader -> !known.has(leader.id(), leader.epoch()))
+                        .filter(leader -> leader.mark()
+                                .filter(mark -> known.has(leader.id(), mark.previousEpoch()))
+                                .isEmpty())
+                        .isPresent();
+                if (hasCrashed && before.state(partition).exists() && !before.isBeingDeleted(partition.topic())) {
+                    assertThat(decision.changes())
+                            .containsAnyOf(
+                                    new Decision.Change(partition, Reason.LONGEST_LOG),
+                                    new Decision.Change(partition, Reason.UNCLEAN));
+                }
+            });
+        }
+
         private void step(Event event) {
             zooKeeper.writeObserved(event);
             Decision decision = controller.step(image, event);
             Invariants.check(decision.delta().before(), decision, unclean);
             controller.commits(decision).forEachRemaining(commit -> zooKeeper.apply(commit.writes()));
+            checkCrashedLeaders(decision);
             outstanding.add(decision);
             image = decision.image();
             zooKeeper.assertHolds(image);

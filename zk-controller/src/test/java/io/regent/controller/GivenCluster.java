@@ -86,15 +86,10 @@ final class GivenCluster {
         handled.put(id, new KnownBrokers.Entry(epoch, words.number("minIsr", KnownBrokers.UNKNOWN_MIN_ISR)));
     }
 
-    /**
-     * The given brokers, unless there is a line {@code known 1:11 2:12} or {@code known none}. With {@code term=5} the given states
-     * are from a later controller, which kept no record.
-     */
+    /** The given brokers, unless there is a line {@code known 1:11 2:12} or {@code known none}. */
     private KnownBrokers knownBrokers(boolean isTakeover) {
         int term = isTakeover ? OLD_CONTROLLER_EPOCH : Scenario.TERM.epoch();
-        return known.map(words -> words.contains("none")
-                        ? KnownBrokers.NONE
-                        : new KnownBrokers(words.number("term", term), entries(words)))
+        return known.map(words -> words.contains("none") ? KnownBrokers.NONE : new KnownBrokers(term, entries(words)))
                 .orElse(new KnownBrokers(term, handled));
     }
 
@@ -133,6 +128,15 @@ final class GivenCluster {
         return words.contains("garbage") ? ZnodeCopy.unreadable(version) : ZnodeCopy.of(content, version);
     }
 
+    /** Writes the states whose lines name a transaction: {@code zxid=30}. */
+    void writeStates(ModelZooKeeper zooKeeper) {
+        partitions.values().stream()
+                .flatMap(lines -> lines.values().stream())
+                .filter(words -> words.has("zxid"))
+                .forEach(words ->
+                        zooKeeper.writeState(Words.partition(words.first()), state(words), words.number("zxid", 0)));
+    }
+
     /** The active controller, if it is not a broker. */
     OptionalInt unregistered() {
         return controllerOnly ? OptionalInt.of(Scenario.TERM.controllerId()) : OptionalInt.empty();
@@ -140,10 +144,6 @@ final class GivenCluster {
 
     ControllerSettings settings() {
         return settings;
-    }
-
-    ClusterImage image() {
-        return image(false);
     }
 
     /** @param isTakeover whether the scenario's term has yet to begin */

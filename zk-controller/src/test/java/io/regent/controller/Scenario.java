@@ -114,6 +114,7 @@ final class Scenario {
             image = given.image(isTakeover);
             controller = new Controller(given.settings(), TERM, given.unregistered());
             zooKeeper = ModelZooKeeper.holding(image);
+            given.writeStates(zooKeeper);
         }
     }
 

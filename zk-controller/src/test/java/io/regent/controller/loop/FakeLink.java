@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 final class FakeLink implements BrokerLink {
 
     final List<Announcements> announced = new ArrayList<>();
+    final List<BrokerQuery> queries = new ArrayList<>();
     List<Integer> brokers = List.of();
     /** The brokers without a usable listener. */
     Set<Integer> withoutListener = Set.of();
@@ -65,5 +66,7 @@ final class FakeLink implements BrokerLink {
     public void setSuspectedBrokers(Term term, Collection<BrokerRegistration> suspected) {}
 
     @Override
-    public void query(Term term, BrokerQuery query) {}
+    public void query(Term term, BrokerQuery query) {
+        queries.add(query);
+    }
 }

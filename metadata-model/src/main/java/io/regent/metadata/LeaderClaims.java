@@ -6,8 +6,8 @@ package io.regent.metadata;
  * @param eligible replicas that left the ISR while it was below {@code min.insync.replicas}. They have every record that was
  *     acknowledged with acks=all (KIP-966)
  * @param recent those of {@code eligible} that left on suspicion, and that Apache Kafka would still have in the ISR
- * @param doubtful replicas that were in the ISR or recent, and then restarted without a clean stop. They lead only after logs were
- *     compared. A partition with a leader has none of them in its ISR
+ * @param doubtful replicas that were in the ISR or recent, and may lack records now, usually after a restart without a clean
+ *     stop. They lead only after logs were compared. A partition with a leader has none of them in its ISR
  */
 public record LeaderClaims(Replicas eligible, Replicas recent, Replicas doubtful) {
 

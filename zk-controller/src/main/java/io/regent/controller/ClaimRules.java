@@ -37,6 +37,15 @@ final class ClaimRules {
                 claims.doubtful().filter(keepsLog));
     }
 
+    /**
+     * Suspected followers have left a Kafka broker alone in the ISR. Its host may have failed, which only the end of its session
+     * shows, so they keep a claim until it has responded.
+     */
+    static LeaderClaims afterShrinkToUnwatchedLeader(LeaderClaims claims, Replicas suspected) {
+        return new LeaderClaims(
+                claims.eligible(), claims.recent(), claims.doubtful().union(suspected.without(claims.eligible())));
+    }
+
     /** The leader has added replicas to the ISR, so they have caught up. */
     static LeaderClaims afterJoining(LeaderClaims claims, Replicas isr) {
         return new LeaderClaims(

@@ -80,7 +80,7 @@ final class LongestLogElection {
             waitFor(
                     comparison,
                     "the replicas " + absent + " are back, or for " + settings.recoveryTimeoutMs()
-                            + " ms at most. Brokers " + entitled + " did not stop cleanly and may have lost records");
+                            + " ms at most. Brokers " + entitled + " may lack acknowledged records, as after a crash");
         } else if (contenders.stream().anyMatch(id -> isPending(comparison, id))) {
             builder.continueComparison(partition, comparison);
         } else {

@@ -219,6 +219,13 @@ final class PartitionStateDecider {
         if (!isr.equals(state.isr())) {
             Reason reason = members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_MENDED;
             builder.elect(partition, new LeaderElection.Result(state.leader(), isr, state.recovery(), reason));
+            if (isr.size() == 1 && !isRegent(state.leader())) {
+                builder.edit()
+                        .setClaims(
+                                partition,
+                                ClaimRules.afterShrinkToUnwatchedLeader(
+                                        builder.claims(partition), members.filter(image::isSuspected)));
+            }
         } else if (mayAddRestarted(partition, replicas, state)) {
             builder.elect(
                     partition,

@@ -168,7 +168,9 @@ final class BrokerSafetyChecks {
             PartitionId partition = new PartitionId(state.topicName(), state.partitionIndex());
             named.add(partition);
             // A broker that started without replicas may get its first one by a reassignment.
+            // It rightly takes a partition for deleted whose deletion it has been sent meanwhile.
             if (state.isNew()
+                    || (safetyChecks.isGoing(partition.topic()) && !metadata.containsKey(partition))
                     || (metadata.containsKey(partition)
                             && state.addingReplicas().contains(broker))) {
                 known.add(partition);

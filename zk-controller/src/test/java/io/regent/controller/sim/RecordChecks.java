@@ -116,10 +116,23 @@ final class RecordChecks {
             return;
         }
         before(partition, change)
-                .filter(before -> !before.isr().contains(after.leader())
-                        && (!before.hasLeader() || !znodes.wasRequestedForIsr(partition, before, after.leader())))
+                .filter(before -> !before.isr().contains(after.leader()) && !hasJoinedIsr(partition, before, after))
                 .ifPresent(before -> electedOutsideIsr(partition, before, after));
         ledMs.put(partition, world.clock().nowMs());
+    }
+
+    /** The request that adds a replica to the ISR may end a reassignment, and make it the leader in the same write. */
+    private boolean hasJoinedIsr(PartitionId partition, PartitionState before, PartitionState after) {
+        return before.hasLeader()
+                && after.recovery() == LeaderRecovery.RECOVERED
+                && znodes.wasRequestedForIsr(partition, before, after.leader());
+    }
+
+    /** Whether the log of one broker is a beginning of another's. */
+    private boolean hasNothingMore(int broker, int other, PartitionId partition) {
+        List<Integer> records =
+                usableLog(broker, partition).map(SimLog::records).orElse(List.of());
+        return usableLog(other, partition).map(log -> log.sameAs(records)).orElse(0) == records.size();
     }
 
     private static Optional<PartitionState> before(PartitionId partition, SimTree.Change change) {
@@ -136,8 +149,8 @@ final class RecordChecks {
     private void electedOutsideIsr(PartitionId partition, PartitionState before, PartitionState after) {
         long sinceMs = ledMs.getOrDefault(partition, 0L) - UNSEEN_MS;
         Replicas neverGone = before.isr()
-                .filter(id -> !world.nodes().get(id).wasGoneSince(sinceMs)
-                        && usableLog(id, partition).isPresent());
+                .filter(id ->
+                        !world.nodes().get(id).wasGoneSince(sinceMs) && !hasNothingMore(id, after.leader(), partition));
         if (!neverGone.isEmpty()) {
             world.violate(partition + " gets a leader outside its ISR while the sessions of " + neverGone + " last: "
                     + before + ", then " + after);

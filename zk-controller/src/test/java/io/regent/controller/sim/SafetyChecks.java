@@ -226,6 +226,11 @@ final class SafetyChecks {
                 .contains(new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits()));
     }
 
+    /** Whether the topic is being deleted, or gone. */
+    boolean isGoing(String topic) {
+        return marked.containsKey(topic) || !topics.containsKey(topic);
+    }
+
     Uuid uuidOf(String topic) {
         return new Uuid(idOf(topic).mostSignificantBits(), idOf(topic).leastSignificantBits());
     }

@@ -167,12 +167,8 @@ final class BrokerSafetyChecks {
         request.partitionStates().forEach(state -> {
             PartitionId partition = new PartitionId(state.topicName(), state.partitionIndex());
             named.add(partition);
-            // A broker that started without replicas may get its first one by a reassignment.
-            // It rightly takes a partition for deleted whose deletion it has been sent meanwhile.
-            if (state.isNew()
-                    || (safetyChecks.isGoing(partition.topic()) && !metadata.containsKey(partition))
-                    || (metadata.containsKey(partition)
-                            && state.addingReplicas().contains(broker))) {
+            // One that is not in its metadata counts as deleted, which is right only if its deletion has begun.
+            if (state.isNew() || metadata.containsKey(partition) || safetyChecks.isGoing(partition.topic())) {
                 known.add(partition);
             }
         });

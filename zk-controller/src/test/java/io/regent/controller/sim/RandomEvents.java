@@ -251,6 +251,7 @@ final class RandomEvents {
                     clock.oneIn(2) ? Integer.MAX_VALUE : world.safetyChecks().controllerEpoch() + 1 + clock.chance(20);
             world.trace().add("node " + node.id() + " is sent a request of controller epoch " + epoch);
             node.broker().receiveForgedEpoch(epoch);
+            world.recordChecks().copiesWereLost();
         }
     }
 

@@ -55,7 +55,7 @@ final class RecordChecks {
         acknowledged.put(key, List.copyOf(leader.log.records()));
     }
 
-    /** Logs were cut or have become unusable. Records that no replica has any more cannot be kept. */
+    /** Logs were cut, or are out of reach until an operator helps. Records that no replica has any more cannot be kept. */
     void copiesWereLost() {
         znodes.states()
                 .keySet()
@@ -65,6 +65,7 @@ final class RecordChecks {
 
     private void keepOnlyCopiesOn(PartitionId partition, Replicas brokers) {
         List<SimLog> logs = brokers.stream()
+                .filter(id -> !world.nodes().get(id).hasForgedEpoch())
                 .mapToObj(id -> usableLog(id, partition))
                 .flatMap(Optional::stream)
                 .toList();

@@ -58,6 +58,7 @@ final class SimBroker {
     private int controller = NOBODY;
     private int controllerEpoch;
     private boolean hasReceivedLeaderAndIsr;
+    private boolean wasForged;
 
     /** A replica on this broker: it leads, follows, or waits for a LeaderAndIsr with a live leader. */
     static final class Replica {
@@ -137,7 +138,12 @@ final class SimBroker {
     void receiveForgedEpoch(int forgedEpoch) {
         if (node.role().isKafka()) {
             controllerEpoch = Math.max(controllerEpoch, forgedEpoch);
+            wasForged = true;
         }
+    }
+
+    boolean wasForged() {
+        return wasForged;
     }
 
     AbstractResponse handle(AbstractRequest request) {

@@ -230,6 +230,11 @@ final class SimNode {
         return broker.controllerEpoch() > world.safetyChecks().controllerEpoch();
     }
 
+    /** Whether it ignores all controllers because of a forged request, and so cannot say where its logs end. */
+    boolean hasForgedEpoch() {
+        return broker.wasForged() && ignoresControllers();
+    }
+
     /** Whether the broker is registered with its present session. */
     boolean isRegistered() {
         String parent = role.isBroker() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS;

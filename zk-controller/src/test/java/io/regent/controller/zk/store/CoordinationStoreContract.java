@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.Event;
 import io.regent.controller.GivenBrokers;
+import io.regent.controller.StoredHistory;
 import io.regent.controller.Term;
 import io.regent.controller.Write;
 import io.regent.controller.loop.StoreEvent;
@@ -11,12 +12,20 @@ import io.regent.controller.zk.client.ZkEnvironment;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.MinIsrOverrides;
+import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.KnownBrokersZnode;
+import io.regent.metadata.znode.LeaderClaimsZnode;
+import io.regent.metadata.znode.RegistrationMarkZnode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.apache.zookeeper.CreateMode;
@@ -378,5 +387,50 @@ abstract class CoordinationStoreContract {
         standby.await(StoreEvent.ElectionLost.class, lost -> lost.owner().equals(OptionalInt.of(1)));
         active.commit(term, 0);
         active.await(StoreEvent.Committed.class, done -> done.ticket() == 0);
+    }
+
+    @Test
+    void aBrokerWithAMarkAndNoRegistrationIsDeregisteredUntilTheMarkIsGone() {
+        make("/regent", "");
+        make(RegistrationMarkZnode.PARENT, "");
+        make(RegistrationMarkZnode.sequencePath(7) + "0", "");
+        Node node = new Node(1);
+        node.await(
+                StoreEvent.BrokersObserved.class,
+                observed -> observed.deregistered().equals(Set.of(7)));
+
+        node.events.clear();
+        delete(RegistrationMarkZnode.sequencePath(7) + "0");
+
+        node.await(
+                StoreEvent.BrokersObserved.class,
+                observed -> observed.deregistered().isEmpty());
+    }
+
+    @Test
+    void aTermBeginsThoughItsHistoryIsGarbage() {
+        PartitionGroup group = new PartitionGroup("orders", 0);
+        make("/regent", "");
+        make(KnownBrokersZnode.PATH, "garbage");
+        make(LeaderClaimsZnode.PARENT, "");
+        make(LeaderClaimsZnode.path(group), "garbage");
+        make(LeaderClaimsZnode.PARENT + "/stranger", "garbage");
+
+        StoredHistory history = new Node(1).load().history();
+
+        assertThat(history.isWritable()).isTrue();
+        assertThat(history.knownBrokers()).isEqualTo(KnownBrokers.NONE);
+        assertThat(history.claims()).isEqualTo(Map.of(group, LeaderClaimsZnode.Content.EMPTY));
+    }
+
+    @Test
+    void aTermKnowsTheMinimumIsrThatEachBrokerIsGiven() {
+        make("/config/brokers/<default>", "{\"version\":1,\"config\":{\"min.insync.replicas\":\"2\"}}");
+        make("/config/brokers/5", "{\"version\":1,\"config\":{\"min.insync.replicas\":\"1\"}}");
+
+        MinIsrOverrides overrides = new Node(1).load().image().minIsrOverrides();
+
+        assertThat(overrides.on(4)).hasValue(2);
+        assertThat(overrides.on(5)).hasValue(1);
     }
 }

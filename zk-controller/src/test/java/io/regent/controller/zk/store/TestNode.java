@@ -31,13 +31,17 @@ record TestNode(
         int id, ZooKeeperSession session, BrokerRegistrar registrar, ControllerNode controller, FakeBroker broker) {
 
     /** Starts a registered node that runs for controller. It stops with the fixture. */
+    /** The states that tests write before a node starts are older than its registration, so it waits for absent replicas. */
+    private static final ControllerSettings SETTINGS =
+            new ControllerSettings(false, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.features(), 500);
+
     static TestNode start(ZkFixture zk, int id) throws Exception {
         FakeBroker broker = zk.own(new FakeBroker());
         ZooKeeperSession session = zk.session("node-" + id);
         BrokerRegistrar registrar = new BrokerRegistrar(session, BrokerZnode.PARENT, epoch -> {});
         registrar.register(registration(id, broker.port())).get(10, TimeUnit.SECONDS);
         ControllerNode controller = zk.own(new ControllerNode(
-                new NodeSettings(id, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000),
+                new NodeSettings(id, Candidacy.ORDINARY, false, SETTINGS, false, 300_000),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
                         new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()), HostResolver.SYSTEM),

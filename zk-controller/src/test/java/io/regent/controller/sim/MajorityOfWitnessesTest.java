@@ -55,7 +55,7 @@ class MajorityOfWitnessesTest {
         return world.activeController().orElseThrow().loop().status().image().broker(broker);
     }
 
-    private static long firstSeedOfFiveWitnesses() {
+    static long firstSeedOfFiveWitnesses() {
         return LongStream.range(1, 1_000)
                 .filter(MajorityOfWitnessesTest::hasFiveWitnesses)
                 .findFirst()

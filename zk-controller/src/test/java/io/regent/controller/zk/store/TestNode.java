@@ -30,11 +30,11 @@ import java.util.concurrent.TimeUnit;
 record TestNode(
         int id, ZooKeeperSession session, BrokerRegistrar registrar, ControllerNode controller, FakeBroker broker) {
 
-    /** Starts a registered node that runs for controller. It stops with the fixture. */
     /** The states that tests write before a node starts are older than its registration, so it waits for absent replicas. */
     private static final ControllerSettings SETTINGS =
             new ControllerSettings(false, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.features(), 500);
 
+    /** Starts a registered node that runs for controller. It stops with the fixture. */
     static TestNode start(ZkFixture zk, int id) throws Exception {
         FakeBroker broker = zk.own(new FakeBroker());
         ZooKeeperSession session = zk.session("node-" + id);

@@ -78,7 +78,7 @@ final class NumberedTopic {
         }
     }
 
-    /** Sends a record with acks=1 to this broker, whoever leads, and returns its error. The record may be lost. */
+    /** Sends a record with acks=1 to this broker, leader or not, and returns its error. The record may be lost. */
     Errors offerTo(int broker) throws IOException {
         byte[] value = Integer.toString(next++).getBytes(StandardCharsets.UTF_8);
         ProduceRequestData data = new ProduceRequestData().setAcks((short) 1);

@@ -42,7 +42,7 @@ public final class TermTimeline {
 
     void keepsLeaders(Term term, PeerWatch.Dead dead) {
         LOG.warn(
-                "[{}] broker {} is silent: {}. It keeps its leaders for now, since it or another silent broker of"
+                "[{}] broker {} is silent: {}. It keeps its leaders, since it or another silent broker of"
                         + " Apache Kafka may be serving clients behind a cut; ZooKeeper sessions decide",
                 term,
                 dead.brokerId(),

@@ -59,7 +59,8 @@ public final class LogScan {
         if (buffer.capacity() < needed) {
             buffer = ByteBuffer.allocate(needed);
         }
-        buffer.clear();
+        // readInto ignores where a slice ends, and a preallocated file continues with zeros.
+        buffer.clear().limit(onDisk.sizeInBytes());
         onDisk.readInto(buffer, 0);
         return MemoryRecords.readableRecords(buffer);
     }

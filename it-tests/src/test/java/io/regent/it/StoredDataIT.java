@@ -1,6 +1,7 @@
 package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
@@ -83,22 +84,26 @@ class StoredDataIT {
     }
 
     @Test
-    void regentClusterGoesOnWithItsDirectory() throws Exception {
+    void regentClusterKeepsTheBrokersPortsAndOverridesOfItsDirectory() throws Exception {
         String dir = "--dir=" + directory;
         assertThat(PeerProcess.regent("cluster", "down", dir)).contains("is down");
         int port = TestPorts.next();
         try {
-            PeerProcess.regent(
-                    "cluster",
-                    "up",
-                    dir,
-                    "--brokers=1",
-                    "--port=" + port,
-                    "--zookeeper-port=" + TestPorts.next(),
-                    "--override=offsets.topic.num.partitions=2");
+            assertThat(PeerProcess.regent(
+                            "cluster", "up", dir, "--port=" + port, "--zookeeper-port=" + TestPorts.next()))
+                    .contains("Starting ZooKeeper, broker 1 in", "override: offsets.topic.num.partitions=2")
+                    .contains("listeners changes from PLAINTEXT://127.0.0.1:9092 to PLAINTEXT://127.0.0.1:" + port);
+            PeerProcess.regent("cluster", "down", dir);
+            assertThatThrownBy(() -> PeerProcess.regent("cluster", "up", dir, "--override=log.cleaner.backoff.ms=soon"))
+                    .hasMessageContaining("Invalid value soon");
+
+            assertThat(PeerProcess.regent("cluster", "up", dir))
+                    .contains("override: log.cleaner.backoff.ms=100")
+                    .doesNotContain("change:");
             new StoredData("127.0.0.1:" + port).verify();
         } finally {
-            PeerProcess.regent("cluster", "down", dir);
+            PeerProcess.regent("cluster", "down", dir, "--purge");
         }
+        assertThat(directory).doesNotExist();
     }
 }

@@ -11,14 +11,19 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +40,7 @@ public record ClusterFiles(Path directory) {
     private static final int INTERNAL_REPLICATION = 3;
 
     private static final String STATE = "cluster.properties";
+    private static final Pattern NODE_DIRECTORY = Pattern.compile("broker-\\d{1,9}|zookeeper(-[1-9]\\d?)?");
 
     /**
      * @throws CommandFailure when a new cluster's path has a comma, which brokers take for a separator of two directories. An
@@ -77,15 +83,27 @@ public record ClusterFiles(Path directory) {
 
     /** A key of a node's properties file; empty when the file or the key does not exist. */
     Optional<String> setting(NodeName node, String key) {
+        return Optional.ofNullable(settings(node).get(key));
+    }
+
+    /** The settings of each broker that has a properties file, by its id. */
+    SortedMap<Integer, Map<String, String>> brokerSettings(ClusterState state) {
+        SortedMap<Integer, Map<String, String>> byBroker = new TreeMap<>();
+        state.brokerPorts().keySet().forEach(id -> byBroker.put(id, settings(NodeName.broker(id))));
+        byBroker.values().removeIf(Map::isEmpty);
+        return byBroker;
+    }
+
+    private Map<String, String> settings(NodeName node) {
         Properties properties = new Properties();
         try (InputStream in = Files.newInputStream(properties(node))) {
             properties.load(in);
         } catch (NoSuchFileException e) {
-            return Optional.empty();
-        } catch (IOException e) {
+            return Map.of();
+        } catch (IOException | IllegalArgumentException e) {
             throw new CommandFailure("cannot read " + properties(node) + ": " + e.getMessage(), e);
         }
-        return Optional.ofNullable(properties.getProperty(key));
+        return properties.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, properties::getProperty));
     }
 
     /** A broker's log directory, counted from 1. */
@@ -246,7 +264,8 @@ public record ClusterFiles(Path directory) {
 
     private void write(NodeName node, Map<String, String> properties) {
         String text = properties.entrySet().stream()
-                .map(entry -> entry.getKey() + "=" + escaped(entry.getValue()) + "\n")
+                .map(entry -> escaped(entry.getKey()).replaceAll("[ :=#!]", "\\\\$0") + "=" + escaped(entry.getValue())
+                        + "\n")
                 .collect(Collectors.joining());
         try {
             Files.createDirectories(of(node));
@@ -256,23 +275,30 @@ public record ClusterFiles(Path directory) {
         }
     }
 
-    /** In a properties file, backslashes and characters beyond ASCII need an escape. */
+    /** In a properties file, backslashes, control characters and characters beyond ASCII need an escape. */
     private static String escaped(String value) {
         return value.chars()
-                .mapToObj(c -> c == '\\' ? "\\\\" : c < 128 ? String.valueOf((char) c) : String.format("\\u%04x", c))
+                .mapToObj(c -> c == '\\'
+                        ? "\\\\"
+                        : c >= ' ' && c < 128 ? String.valueOf((char) c) : String.format("\\u%04x", c))
                 .collect(Collectors.joining());
     }
 
-    /** Deletes the nodes' files and the state, and then the directory if it is empty. */
+    /** The log directories of the brokers that are outside the cluster's directory. {@link #purge} does not delete them. */
+    List<Path> externalLogDirs(ClusterState state) {
+        return state.brokerPorts().keySet().stream()
+                .flatMap(id -> logDirs(NodeName.broker(id)).stream())
+                .filter(path -> !path.toAbsolutePath().normalize().startsWith(directory) && Files.exists(path))
+                .toList();
+    }
+
+    /** Deletes the files of all nodes, former ones too, and the state, and then the directory if it is empty. */
     public void purge(ClusterState state) {
         try {
-            deleteTree(of(NodeName.ZOOKEEPER));
-            for (NodeName server : state.zooKeepers()) {
-                deleteTree(of(server));
+            for (NodeName node : nodesWithFiles(state)) {
+                deleteTree(of(node));
             }
-            for (int id : state.brokerPorts().keySet()) {
-                deleteTree(of(NodeName.broker(id)));
-            }
+            Files.deleteIfExists(directory.resolve(STATE + ClusterState.UNFINISHED));
             Files.deleteIfExists(state());
             Files.deleteIfExists(lock());
             String[] rest = directory.toFile().list();
@@ -282,6 +308,17 @@ public record ClusterFiles(Path directory) {
         } catch (IOException e) {
             throw new CommandFailure("cannot purge " + directory + ": " + e.getMessage(), e);
         }
+    }
+
+    private Set<NodeName> nodesWithFiles(ClusterState state) {
+        Set<NodeName> nodes = new HashSet<>(state.zooKeepers());
+        state.brokerPorts().keySet().forEach(id -> nodes.add(NodeName.broker(id)));
+        for (String name : Objects.requireNonNullElse(directory.toFile().list(), new String[0])) {
+            if (NODE_DIRECTORY.matcher(name).matches() && Files.exists(properties(NodeName.parse(name)))) {
+                nodes.add(NodeName.parse(name));
+            }
+        }
+        return nodes;
     }
 
     /** Deletes a directory tree, if it exists, without following links. */

@@ -38,6 +38,9 @@ public record ClusterState(
     /** In place of the port: the cluster runs in KRaft mode (KIP-500). */
     public static final int NO_ZOOKEEPER = 0;
 
+    /** Suffix of the state file while it is being written. */
+    static final String UNFINISHED = ".next";
+
     private static final String ZOOKEEPER_PORT = "zookeeper.port";
     private static final String PORT = ".port";
     private static final String PID = ".pid";
@@ -187,7 +190,7 @@ public record ClusterState(
             properties.setProperty(node + PID, Long.toString(process.pid()));
             properties.setProperty(node + STARTED, Long.toString(process.startedMs()));
         });
-        Path next = file.resolveSibling(file.getFileName() + ".next");
+        Path next = file.resolveSibling(file.getFileName() + UNFINISHED);
         try {
             Files.createDirectories(file.getParent());
             try (Writer writer = Files.newBufferedWriter(next)) {

@@ -1,6 +1,7 @@
 package io.regent.cli.cluster;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,6 +32,10 @@ final class DownCommand implements Runnable {
             LocalCluster cluster = options.requireCluster();
             cluster.stop();
             if (purge) {
+                for (Path external : cluster.files().externalLogDirs(cluster.state())) {
+                    out.println(
+                            "The log directory " + external + " is kept, since it is outside the cluster's directory.");
+                }
                 cluster.purge();
             }
             out.println("The cluster in " + cluster.files().directory() + " is down"

@@ -12,7 +12,7 @@ import io.regent.cli.node.ProcessTable;
 import io.regent.cli.node.Signal;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -31,7 +31,7 @@ public final class LocalCluster {
     /** A controlled shutdown may have to move thousands of leaders. After this time the node is killed. */
     private static final long GRACE_MS = 30_000;
 
-    private static final int PAGE_PORT = 10_000;
+    static final int PAGE_PORT = 10_000;
     private static final int MAX_PORT = 65_535;
 
     private final ClusterFiles files;
@@ -240,15 +240,17 @@ public final class LocalCluster {
     }
 
     /** The same, for brokers that also serve the live page: at their own port plus {@value #PAGE_PORT}, or at another free one. */
-    void writePropertiesWithPages(Map<String, String> overrides) {
+    void writePropertiesWithPages(ClusterOverrides overrides) {
         writeProperties(1, id -> {
-            Map<String, String> settings = new HashMap<>();
+            Map<String, String> settings = new LinkedHashMap<>();
             settings.put(
                     RegentConfigs.ADMIN_LISTENER_CONFIG,
                     "127.0.0.1:" + pagePort(state.brokerPorts().get(id)));
-            settings.putAll(overrides);
+            settings.putAll(overrides.of(id));
             return settings;
         });
+        // Overrides are read as differences from the stored state, so the state must match the files.
+        state.store(files.state());
     }
 
     private static int pagePort(int brokerPort) {

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,12 +20,11 @@ import picocli.CommandLine.Spec;
         name = "up",
         description = {
             "Start a local ZooKeeper and brokers, and wait until each serves.",
-            "Nodes that run already are not changed; killed nodes are started again."
+            "Nodes that run already are not changed; killed nodes are started again.",
+            "A stopped cluster comes back with its brokers, ports and overrides; options change only what they name."
         })
 final class UpCommand implements Runnable {
-    private static final int DEFAULT_BROKERS = 3;
-    private static final int DEFAULT_PORT = 9092;
-    private static final int DEFAULT_ZOOKEEPER_PORT = 2181;
+    private static final ClusterState DEFAULT = ClusterState.planned(2181, 9092, 3);
     private static final int MAX_PORT = 65_535;
 
     /** More than one machine can run; guards against a typing error. */
@@ -50,6 +51,9 @@ final class UpCommand implements Runnable {
             description = "A broker setting for each of the brokers; may be repeated.")
     private Map<String, String> overrides = new LinkedHashMap<>();
 
+    @Option(names = "--reset", paramLabel = "KEY", description = "Remove the override of this key; may be repeated.")
+    private List<String> resets = new ArrayList<>();
+
     @Spec
     private CommandSpec spec;
 
@@ -57,15 +61,11 @@ final class UpCommand implements Runnable {
     public void run() {
         PrintWriter out = spec.commandLine().getOut();
         try (ClusterLock lock = ClusterLock.take(options.files())) {
-            LocalCluster cluster = plan();
-            List<NodeName> missing = cluster.nodes().stream()
-                    .filter(node -> !cluster.stateOf(node).alive())
-                    .toList();
-            if (missing.isEmpty()) {
-                out.println("The cluster in " + cluster.files().directory() + " runs already.");
-            } else {
-                bringUp(cluster, missing, out);
-            }
+            Optional<LocalCluster> known = options.cluster();
+            ClusterState wanted = layout(known.map(LocalCluster::state).orElse(DEFAULT));
+            LocalCluster cluster = known.filter(UpCommand::hasRunningNode)
+                    .map(running -> complete(running, wanted, out))
+                    .orElseGet(() -> startStopped(known.map(LocalCluster::state), wanted, out));
             out.println();
             ClusterTable table = new ClusterTable(cluster);
             table.nodes().forEach(out::println);
@@ -75,57 +75,107 @@ final class UpCommand implements Runnable {
         }
     }
 
-    /** The existing cluster if any of its nodes runs, or else a new one with the requested options. */
-    private LocalCluster plan() {
-        ClusterState requested = ClusterState.planned(
-                checked(zooKeeperPort, DEFAULT_ZOOKEEPER_PORT, "--zookeeper-port", MAX_PORT),
-                checked(port, DEFAULT_PORT, "--port", MAX_PORT),
-                checked(brokers, DEFAULT_BROKERS, "--brokers", MAX_BROKERS));
-        if (requested.brokerPorts().get(requested.brokerPorts().lastKey()) > MAX_PORT) {
+    /** The nodes and ports of {@code base}, changed by the options. */
+    private ClusterState layout(ClusterState base) {
+        int firstPort = checked(port, base.brokerPorts().firstEntry().getValue(), "--port", MAX_PORT);
+        int count = checked(brokers, base.brokerPorts().size(), "--brokers", MAX_BROKERS);
+        if (firstPort + count - 1 > MAX_PORT) {
             throw new CommandFailure("the last broker's port would be above " + MAX_PORT);
         }
-        LocalCluster known = options.cluster().orElse(null);
-        if (known == null
-                || known.nodes().stream().noneMatch(node -> known.stateOf(node).alive())) {
-            LocalCluster fresh = options.of(options.files(), requested);
-            fresh.requireFreePorts(fresh.nodes());
-            fresh.writePropertiesWithPages(overrides);
-            return fresh;
-        }
-        requireSame(known);
-        return known;
+        ClusterState planned = ClusterState.planned(
+                checked(
+                        zooKeeperPort,
+                        (base.hasZooKeeper() ? base : DEFAULT).zooKeeperPort(),
+                        "--zookeeper-port",
+                        MAX_PORT),
+                firstPort,
+                count);
+        boolean sameBrokers = count == base.brokerPorts().size()
+                && base.brokerPorts().firstEntry().getValue() == firstPort;
+        return new ClusterState(
+                planned.zooKeeperPort() == base.zooKeeperPort() ? base.zooKeeperPorts() : planned.zooKeeperPorts(),
+                sameBrokers ? base.brokerPorts() : planned.brokerPorts(),
+                Map.of());
     }
 
-    /** A running cluster is not changed: explicit options must match it. */
-    private void requireSame(LocalCluster known) {
-        ClusterState state = known.state();
-        boolean same = (brokers == null || brokers == state.brokerPorts().size())
-                && (port == null
-                        || port.equals(
-                                state.brokerPorts().get(state.brokerPorts().firstKey())))
-                && (zooKeeperPort == null || zooKeeperPort == state.zooKeeperPort())
-                && overrides.isEmpty();
+    private static boolean hasRunningNode(LocalCluster cluster) {
+        return cluster.nodes().stream().anyMatch(node -> cluster.stateOf(node).alive());
+    }
+
+    /** Starts the missing nodes of a running cluster. Such a cluster is not changed, so the options must match it. */
+    private LocalCluster complete(LocalCluster running, ClusterState wanted, PrintWriter out) {
+        ClusterState state = running.state();
+        boolean same = wanted.brokerPorts().equals(state.brokerPorts())
+                && wanted.zooKeeperPorts().equals(state.zooKeeperPorts())
+                && resets.isEmpty()
+                && running.files().brokerSettings(state).values().stream()
+                        .allMatch(settings -> settings.entrySet().containsAll(overrides.entrySet()));
         if (!same) {
-            throw new CommandFailure("another cluster runs in " + known.files().directory()
-                    + " (" + state.brokerPorts().size() + " brokers at " + known.bootstrap()
-                    + "): bring it down first, or choose another --dir");
+            throw new CommandFailure(
+                    "another cluster runs in " + running.files().directory()
+                            + " (" + state.brokerPorts().size() + " brokers at " + running.bootstrap()
+                            + "): bring it down first, or choose another --dir");
         }
+        List<NodeName> missing = running.nodes().stream()
+                .filter(node -> !running.stateOf(node).alive())
+                .toList();
+        if (missing.isEmpty()) {
+            out.println("The cluster in " + running.files().directory() + " runs already.");
+        } else {
+            running.requireFreePorts(missing);
+            bringUp(running, missing, out);
+        }
+        return running;
+    }
+
+    /** Starts a new or stopped cluster. Overrides with which it fails to start are not kept. */
+    private LocalCluster startStopped(Optional<ClusterState> stored, ClusterState wanted, PrintWriter out) {
+        ClusterFiles files = options.files();
+        LocalCluster cluster = options.of(files, wanted);
+        cluster.requireFreePorts(cluster.nodes());
+        ClusterOverrides kept =
+                stored.map(state -> ClusterOverrides.read(files, state, wanted)).orElse(ClusterOverrides.NONE);
+        ClusterOverrides next = kept.with(overrides, resets);
+        Optional<SortedMap<Integer, Map<String, String>>> before = stored.map(files::brokerSettings);
+        cluster.writePropertiesWithPages(next);
+        before.ifPresent(settings -> describe(cluster, next, settings, out));
+        try {
+            bringUp(cluster, cluster.nodes(), out);
+        } catch (CommandFailure failure) {
+            if (!overrides.isEmpty() || !resets.isEmpty()) {
+                cluster.stop();
+                cluster.writePropertiesWithPages(kept);
+                out.println("The cluster is down, and the changes to its overrides are not kept.");
+            }
+            throw failure;
+        }
+        return cluster;
+    }
+
+    private static void describe(
+            LocalCluster cluster,
+            ClusterOverrides overrides,
+            SortedMap<Integer, Map<String, String>> before,
+            PrintWriter out) {
+        out.println("Using the existing cluster: brokers at " + cluster.bootstrap() + ", ZooKeeper at "
+                + cluster.state().zooKeeperConnect());
+        overrides
+                .shared()
+                .forEach((key, value) -> out.println("  override: " + key + "=" + SettingChanges.shown(key, value)));
+        SettingChanges.between(before, cluster.files().brokerSettings(cluster.state()))
+                .forEach(change -> out.println("  change: " + change));
     }
 
     private static void bringUp(LocalCluster cluster, List<NodeName> missing, PrintWriter out) {
-        cluster.requireFreePorts(missing);
         ClassArchive.prepare(out::println);
         long started = System.nanoTime();
         out.println("Starting "
                 + String.join(", ", missing.stream().map(NodeName::displayName).toList()) + " in "
                 + cluster.files().directory());
         Readiness readiness = new Readiness(cluster, ClusterOptions.START_TIMEOUT_MS);
-        List<NodeName> brokers = new ArrayList<>(missing);
-        if (brokers.remove(NodeName.ZOOKEEPER)) {
-            cluster.start(NodeName.ZOOKEEPER);
-        }
+        missing.stream().filter(node -> !node.isBroker()).forEach(cluster::start);
         readiness.awaitZooKeeper();
-        brokers.forEach(cluster::start);
+        missing.stream().filter(NodeName::isBroker).forEach(cluster::start);
         readiness.awaitBrokers(cluster.brokers());
         out.printf("All nodes serve after %.1f s.%n", (System.nanoTime() - started) / 1e9);
     }

@@ -113,4 +113,14 @@ class ClusterFilesTest {
         files.purge(state);
         assertThat(files.directory()).doesNotExist();
     }
+
+    @Test
+    void purgingDeletesABrokerThatTheClusterNoLongerHas() {
+        ClusterFiles files = new ClusterFiles(directory.resolve("cluster"));
+        files.writeProperties(ClusterState.planned(2181, 9092, 4), Map.of());
+
+        files.purge(ClusterState.planned(2181, 9092, 3));
+
+        assertThat(files.directory()).doesNotExist();
+    }
 }

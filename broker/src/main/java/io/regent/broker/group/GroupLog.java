@@ -1,9 +1,9 @@
 package io.regent.broker.group;
 
 import io.regent.broker.log.PartitionLog;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -30,12 +30,15 @@ final class GroupLog {
     private static final int SEQUENCE_OF_COORDINATORS = 0;
 
     private final TopicPartition partition;
+    private final int electedInEpoch;
     private final GroupPartitions partitions;
     private final Compression compression;
     private final CoordinatorRecordSerde serde = new CoordinatorRecordSerde();
 
-    GroupLog(TopicPartition partition, GroupPartitions partitions, Compression compression) {
+    /** @param electedInEpoch as of {@link GroupPartitions#append} */
+    GroupLog(TopicPartition partition, int electedInEpoch, GroupPartitions partitions, Compression compression) {
         this.partition = partition;
+        this.electedInEpoch = electedInEpoch;
         this.partitions = partitions;
         this.compression = compression;
     }
@@ -54,42 +57,52 @@ final class GroupLog {
                 producer.epoch,
                 SEQUENCE_OF_COORDINATORS,
                 records(offsets).toArray(SimpleRecord[]::new));
-        return partitions.append(partition, batch, requiredAcks, guard);
+        return partitions.append(partition, electedInEpoch, batch, requiredAcks, guard);
     }
 
     /** Appends the marker that ends a transaction. @return its offset */
     long appendMarker(ProducerIdAndEpoch producer, EndTransactionMarker marker, short requiredAcks) {
         return partitions.append(
                 partition,
+                electedInEpoch,
                 MemoryRecords.withEndTransactionMarker(producer.producerId, producer.epoch, marker),
                 requiredAcks,
                 VerificationGuard.SENTINEL);
     }
 
-    /** Appends deletions, in several batches if the log's max.message.bytes requires it. */
-    void appendDeletions(List<CoordinatorRecord> deletions) {
+    /**
+     * Appends deletions, in several batches if the log's max.message.bytes requires it.
+     *
+     * @param written gets each deletion that is in the log, also if a later batch fails
+     */
+    void appendDeletions(List<CoordinatorRecord> deletions, Consumer<CoordinatorRecord> written) {
         LogConfig config = config();
         byte magic = config.recordVersion().value;
-        List<SimpleRecord> batch = new ArrayList<>();
-        int batchBytes = 0;
-        for (SimpleRecord deletion : records(deletions)) {
-            int bytes = AbstractRecords.estimateSizeInBytes(magic, compression.type(), List.of(deletion));
-            if (!batch.isEmpty() && batchBytes + bytes > config.maxMessageSize()) {
-                append(batch, magic, NO_ACKS);
-                batch.clear();
-                batchBytes = 0;
+        List<SimpleRecord> records = records(deletions);
+        int start = 0;
+        while (start < records.size()) {
+            int end = endOfBatch(records, start, magic, config.maxMessageSize());
+            append(records.subList(start, end), magic, NO_ACKS);
+            deletions.subList(start, end).forEach(written);
+            start = end;
+        }
+    }
+
+    /** The index after the last record that fits into one batch with the one at {@code start}. */
+    private int endOfBatch(List<SimpleRecord> records, int start, byte magic, int maxBytes) {
+        long bytes = 0;
+        for (int next = start; next < records.size(); next++) {
+            bytes += AbstractRecords.estimateSizeInBytes(magic, compression.type(), List.of(records.get(next)));
+            if (next > start && bytes > maxBytes) {
+                return next;
             }
-            batch.add(deletion);
-            batchBytes += bytes;
         }
-        if (!batch.isEmpty()) {
-            append(batch, magic, NO_ACKS);
-        }
+        return records.size();
     }
 
     private long append(List<SimpleRecord> records, byte magic, short requiredAcks) {
         MemoryRecords batch = MemoryRecords.withRecords(magic, compression, records.toArray(SimpleRecord[]::new));
-        return partitions.append(partition, batch, requiredAcks, VerificationGuard.SENTINEL);
+        return partitions.append(partition, electedInEpoch, batch, requiredAcks, VerificationGuard.SENTINEL);
     }
 
     private List<SimpleRecord> records(List<CoordinatorRecord> changes) {

@@ -1,7 +1,6 @@
 package io.regent.broker.group;
 
 import io.regent.broker.log.PartitionLog;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -33,7 +33,6 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.CoordinatorRecord;
-import org.apache.kafka.coordinator.group.CoordinatorRecordHelpers;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
@@ -70,6 +69,8 @@ final class GroupPartition {
      * What all partitions share.
      *
      * @param requiredAcks offsets.commit.required.acks
+     * @param timer for all intervals; it does not follow the wall clock
+     * @param time for the timestamps that are stored, and for the expiry that is derived from them
      */
     record Environment(
             GroupCoordinatorConfig config,
@@ -77,6 +78,7 @@ final class GroupPartition {
             GroupPartitions partitions,
             CoordinatorEventProcessor events,
             Timer timer,
+            Time time,
             GroupMetrics groupMetrics,
             GroupCoordinatorRuntimeMetrics partitionMetrics) {}
 
@@ -88,6 +90,10 @@ final class GroupPartition {
     private final GroupCoordinatorShard groups;
     private final UnreplicatedWrites unreplicated = new UnreplicatedWrites();
     private final OpenTransactions openTransactions = new OpenTransactions();
+    private final GroupDeletions deletions;
+    /** Partitions whose offsets are removed when the groups are loaded. At most all of the cluster. */
+    private final Set<TopicPartition> deletedDuringLoad = new HashSet<>();
+
     private final Runnable highWatermarkListener = this::onHighWatermarkRaised;
     private final AtomicBoolean highWatermarkEventQueued = new AtomicBoolean();
     /** Whether any write waits for replication. Lets most updates of the high watermark return at once. */
@@ -96,11 +102,12 @@ final class GroupPartition {
     private volatile boolean resigned;
     private volatile CoordinatorState state = CoordinatorState.INITIAL;
 
-    GroupPartition(TopicPartition id, Environment environment) {
+    GroupPartition(TopicPartition id, int electedInEpoch, Environment environment) {
         this.id = id;
         this.environment = environment;
         this.log = new GroupLog(
                 id,
+                electedInEpoch,
                 environment.partitions(),
                 Compression.of(environment.config().offsetTopicCompressionType())
                         .build());
@@ -110,11 +117,12 @@ final class GroupPartition {
         this.groups = new GroupCoordinatorShard.Builder(environment.config())
                 .withLogContext(context)
                 .withSnapshotRegistry(snapshots)
-                .withTime(Time.SYSTEM)
+                .withTime(environment.time())
                 .withTimer(timers)
                 .withCoordinatorMetrics(environment.groupMetrics())
                 .withTopicPartition(id)
                 .build();
+        this.deletions = new GroupDeletions(groups, unreplicated.commits(), openTransactions);
         changeState(CoordinatorState.LOADING);
     }
 
@@ -130,6 +138,11 @@ final class GroupPartition {
     /** As {@link #loading}. */
     OpenTransactions openTransactions() {
         return openTransactions;
+    }
+
+    /** As {@link #loading}. */
+    boolean hasOffsets(String group) {
+        return deletions.hasOffsets(group);
     }
 
     boolean hasResigned() {
@@ -149,6 +162,10 @@ final class GroupPartition {
                 groups.onLoaded(MetadataImage.EMPTY);
                 environment.groupMetrics().recount(id, groups.listGroups(List.of(), List.of(), LATEST));
                 updateMetrics();
+                if (!deletedDuringLoad.isEmpty()) {
+                    deleteOffsetsOf(deletedDuringLoad);
+                    deletedDuringLoad.clear();
+                }
             }
         });
     }
@@ -168,6 +185,12 @@ final class GroupPartition {
     void resign() {
         resigned = true;
         submit(this::unload);
+    }
+
+    /** Called after a failed load, before the next one begins. The events of both run in one sequence. */
+    void resignInFavorOf(GroupPartition next) {
+        submit(() -> next.deletedDuringLoad.addAll(deletedDuringLoad));
+        resign();
     }
 
     /** Releases the groups. Runs as an event, or by the closing thread when the event threads have ended. */
@@ -219,11 +242,10 @@ final class GroupPartition {
             Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit,
             ProducerIdAndEpoch producer,
             VerificationGuard guard) {
-        return commit(commit, producer, offsets -> {
-            long first = log.appendInTransaction(offsets, producer, guard, environment.requiredAcks());
-            offsets.forEach(offset -> openTransactions.add(producer.producerId, offset));
-            return first;
-        });
+        return commit(
+                commit,
+                producer,
+                offsets -> log.appendInTransaction(offsets, producer, guard, environment.requiredAcks()));
     }
 
     /**
@@ -314,43 +336,38 @@ final class GroupPartition {
     /** Removes the offsets of deleted partitions, including commits that are not replicated yet. */
     void partitionsDeleted(List<TopicPartition> deleted) {
         Set<TopicPartition> gone = new HashSet<>(deleted);
-        submitIfActive(() -> {
-            List<CoordinatorRecord> deletions =
-                    new ArrayList<>(groups.onPartitionsDeleted(deleted).records());
-            unreplicated.keys(key -> gone.contains(new TopicPartition(key.topic(), key.partition()))).stream()
-                    .map(GroupPartition::deletion)
-                    .filter(deletion -> !deletions.contains(deletion))
-                    .forEach(deletions::add);
-            delete(deletions);
-            deletions.stream()
-                    .map(deletion -> ((OffsetCommitKey) deletion.key().message()).group())
-                    .distinct()
-                    .forEach(this::deleteIfUnused);
+        submit(() -> {
+            if (state == CoordinatorState.LOADING || state == CoordinatorState.FAILED) {
+                deletedDuringLoad.addAll(gone);
+            } else if (isActive()) {
+                deleteOffsetsOf(gone);
+            }
         });
     }
 
+    private void deleteOffsetsOf(Set<TopicPartition> deleted) {
+        List<CoordinatorRecord> tombstones = deletions.ofPartitions(deleted);
+        delete(tombstones);
+        delete(tombstones.stream()
+                .map(tombstone -> ((OffsetCommitKey) tombstone.key().message()).group())
+                .distinct()
+                .flatMap(group -> deletions.ofUnused(group).stream())
+                .toList());
+    }
+
+    /** Deletes offsets, including commits that are not replicated yet. */
     CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             RequestContext context, OffsetDeleteRequestData deletion) {
         return request(answer -> {
-            OffsetDeleteResponseData response = apply(groups.deleteOffsets(context, deletion));
-            deleteIfUnused(deletion.groupId());
+            OffsetDeleteResponseData response = apply(deletions.ofOffsets(context, deletion));
+            delete(deletions.ofUnused(deletion.groupId()));
             answer.complete(response);
         });
     }
 
-    /** A group without members ends with its last offset. One with members refuses the deletion. */
-    private void deleteIfUnused(String group) {
-        OffsetFetchRequestGroup all =
-                new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
-        if (offsets(all, LATEST).topics().isEmpty()
-                && unreplicated.keys(key -> key.group().equals(group)).isEmpty()
-                && !openTransactions.haveOffsetsOf(group)) {
-            delete(groups.deleteGroups(null, List.of(group)).records());
-        }
-    }
-
-    private static CoordinatorRecord deletion(OffsetCommitKey key) {
-        return CoordinatorRecordHelpers.newOffsetCommitTombstoneRecord(key.group(), key.topic(), key.partition());
+    /** Deletes a group without members and its offsets, including commits that are not replicated yet. */
+    CompletableFuture<DeletableGroupResult> deleteGroup(RequestContext context, String group) {
+        return request(answer -> answer.complete(apply(deletions.ofGroup(context, group))));
     }
 
     private <T> T apply(CoordinatorResult<T, CoordinatorRecord> result) {
@@ -364,24 +381,23 @@ final class GroupPartition {
 
     private void timedOut(CoordinatorResult<Void, CoordinatorRecord> result) {
         if (result.replayRecords()) {
-            delete(openTransactions.spare(result.records()));
+            delete(deletions.ofExpiry(result.records()));
         } else {
             apply(result);
         }
     }
 
     /** Deletions take effect at once. */
-    private void delete(List<CoordinatorRecord> deletions) {
-        if (deletions.isEmpty()) {
+    private void delete(List<CoordinatorRecord> tombstones) {
+        if (tombstones.isEmpty()) {
             return;
         }
-        log.appendDeletions(deletions);
-        for (CoordinatorRecord deletion : deletions) {
-            if (deletion.key().message() instanceof OffsetCommitKey key) {
+        log.appendDeletions(tombstones, tombstone -> {
+            if (tombstone.key().message() instanceof OffsetCommitKey key) {
                 unreplicated.discard(key);
             }
-            replay(0, ProducerIdAndEpoch.NONE, deletion);
-        }
+            replay(0, ProducerIdAndEpoch.NONE, tombstone);
+        });
         updateMetrics();
     }
 
@@ -476,6 +492,7 @@ final class GroupPartition {
     private void replay(long offset, ProducerIdAndEpoch producer, CoordinatorRecord change) {
         try {
             groups.replay(offset, producer.producerId, producer.epoch, change);
+            openTransactions.replay(producer.producerId, change);
         } catch (RuntimeException e) {
             LOG.error("Could not take in {} of {}", change, id, e);
         }
@@ -496,18 +513,23 @@ final class GroupPartition {
         return answer;
     }
 
+    /** False also for events that were queued before the resignation: another broker may have changed the groups. */
+    private boolean isActive() {
+        return state == CoordinatorState.ACTIVE && !resigned;
+    }
+
     private void requireActive() {
         if (state == CoordinatorState.LOADING) {
             throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
         }
-        if (state != CoordinatorState.ACTIVE) {
+        if (!isActive()) {
             throw Errors.NOT_COORDINATOR.exception();
         }
     }
 
     private void submitIfActive(Runnable work) {
         submit(() -> {
-            if (state == CoordinatorState.ACTIVE) {
+            if (isActive()) {
                 work.run();
             }
         });

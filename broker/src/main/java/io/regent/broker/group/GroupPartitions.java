@@ -13,13 +13,20 @@ public interface GroupPartitions {
     /**
      * Appends as the leader and returns at once, without waiting for followers.
      *
+     * @param electedInEpoch the leader epoch in which the groups were loaded. The append is refused if this broker
+     *     has followed another leader since, as they may be outdated then
      * @param requiredAcks -1 to refuse the append while the ISR is smaller than min.insync.replicas
      * @param guard of offsets in a transaction
      * @return the offset of the first record
      * @throws org.apache.kafka.common.errors.ApiException if this broker does not lead the partition, or the append
      *     fails
      */
-    long append(TopicPartition partition, MemoryRecords records, short requiredAcks, VerificationGuard guard);
+    long append(
+            TopicPartition partition,
+            int electedInEpoch,
+            MemoryRecords records,
+            short requiredAcks,
+            VerificationGuard guard);
 
     /** The partition's log; empty unless this broker leads it. */
     Optional<PartitionLog> leaderLog(TopicPartition partition);

@@ -12,7 +12,10 @@ import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.coordinator.group.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.CoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorLoader.UnknownRecordTypeException;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,11 +78,9 @@ final class GroupRecordLoader {
             if (batch.isControlBatch()) {
                 replayMarker(batch, ControlRecordType.parse(entry.key()));
             } else {
-                CoordinatorRecord change = serde.deserialize(entry.key(), entry.value());
+                CoordinatorRecord change = keepingOffsets(serde.deserialize(entry.key(), entry.value()));
                 groups.replay(entry.offset(), batch.producerId(), batch.producerEpoch(), change);
-                if (batch.isTransactional()) {
-                    target.openTransactions().add(batch.producerId(), change);
-                }
+                target.openTransactions().replay(batch.producerId(), change);
             }
         } catch (UnknownRecordTypeException newer) {
             // Written by a newer version.
@@ -89,6 +90,23 @@ final class GroupRecordLoader {
                 LOG.warn("Cannot take in the record at offset {} of {}", entry.offset(), target.id(), unreadable);
             }
         }
+    }
+
+    /**
+     * A group's tombstone does not delete its offsets, but the shard shows no offsets without a group. So a group that
+     * still has some becomes one that never had members, as in Kafka's ZooKeeper mode.
+     */
+    private CoordinatorRecord keepingOffsets(CoordinatorRecord change) {
+        if (change.value() == null
+                && change.key().message() instanceof GroupMetadataKey key
+                && target.hasOffsets(key.group())) {
+            GroupMetadataValue withoutMembers =
+                    new GroupMetadataValue().setProtocol(null).setLeader(null);
+            return new CoordinatorRecord(
+                    change.key(),
+                    new ApiMessageAndVersion(withoutMembers, GroupMetadataValue.LOWEST_SUPPORTED_VERSION));
+        }
+        return change;
     }
 
     private void replayMarker(RecordBatch batch, ControlRecordType type) {

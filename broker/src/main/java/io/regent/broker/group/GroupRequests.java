@@ -232,9 +232,7 @@ public final class GroupRequests {
         return each(
                         groupIds,
                         id -> partitionOf(id)
-                                .thenCompose(partition ->
-                                        partition.change(groups -> groups.deleteGroups(context, List.of(id))))
-                                .thenApply(results -> results.iterator().next().duplicate())
+                                .thenCompose(partition -> partition.deleteGroup(context, id))
                                 .exceptionally(failure -> new DeletableGroupResult()
                                         .setGroupId(id)
                                         .setErrorCode(GroupErrors.of("A deletion", failure)

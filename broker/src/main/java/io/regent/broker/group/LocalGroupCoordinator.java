@@ -84,7 +84,14 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
                 Time.SYSTEM,
                 partitionMetrics);
         this.environment = new GroupPartition.Environment(
-                this.config, config.getShort(REQUIRED_ACKS), logs, events, timer, groupMetrics, partitionMetrics);
+                this.config,
+                config.getShort(REQUIRED_ACKS),
+                logs,
+                events,
+                timer,
+                Time.SYSTEM,
+                groupMetrics,
+                partitionMetrics);
     }
 
     private static int threads(AbstractConfig config) {
@@ -154,7 +161,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
             return;
         }
         LedPartition current = led.get(partition.partition());
-        if (current == null || (leaderEpoch.isPresent() && leaderEpoch.getAsInt() <= current.leaderEpoch())) {
+        if (current == null || (leaderEpoch.isPresent() && leaderEpoch.getAsInt() < current.leaderEpoch())) {
             return;
         }
         LOG.info("Giving up the groups of {}, which another broker leads", partition);
@@ -163,10 +170,10 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
     }
 
     private void load(TopicPartition partition, int leaderEpoch, int failures) {
-        GroupPartition groups = new GroupPartition(partition, environment);
+        GroupPartition groups = new GroupPartition(partition, leaderEpoch, environment);
         LedPartition before = led.put(partition.partition(), new LedPartition(leaderEpoch, failures, groups));
         if (before != null) {
-            before.groups().resign();
+            before.groups().resignInFavorOf(groups);
         }
         submit(() -> load(groups), 0);
     }

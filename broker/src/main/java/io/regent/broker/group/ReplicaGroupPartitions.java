@@ -29,8 +29,13 @@ public final class ReplicaGroupPartitions implements GroupPartitions {
      * coordinator waits, does not rise.
      */
     @Override
-    public long append(TopicPartition partition, MemoryRecords records, short requiredAcks, VerificationGuard guard) {
-        return appends.appendOfCoordinator(partition, records, requiredAcks, guard)
+    public long append(
+            TopicPartition partition,
+            int electedInEpoch,
+            MemoryRecords records,
+            short requiredAcks,
+            VerificationGuard guard) {
+        return appends.appendOfCoordinator(partition, electedInEpoch, records, requiredAcks, guard)
                 .info()
                 .firstOffset();
     }

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.coordinator.group.CoordinatorRecord;
@@ -22,6 +21,8 @@ import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 final class UnreplicatedWrites {
     /** Further writes are refused: while replication hangs, clients repeat their commits until the ISR shrinks. */
     static final int MAX_WRITES = 10_000;
+    /** Likewise, since one write may have thousands. A group that reads 200,000 partitions can commit all at once. */
+    static final int MAX_OFFSETS = 250_000;
 
     /** Applies a replicated record to the groups. */
     @FunctionalInterface
@@ -41,14 +42,25 @@ final class UnreplicatedWrites {
     /** For each key, how many clients wait for a commit of it. */
     private final Map<OffsetCommitKey, Integer> waitingCommits = new HashMap<>();
 
+    /** The commits that no deletion follows, by their position in the log. */
+    private final OffsetWriters commits = new OffsetWriters();
+
+    private int offsetCount;
+
+    /** The offsets that take effect when all writes are replicated. A view, for reading only. */
+    OffsetWriters commits() {
+        return commits;
+    }
+
     boolean isEmpty() {
         return writes.isEmpty();
     }
 
-    /** @throws CoordinatorNotAvailableException when {@link #MAX_WRITES} writes are pending */
+    /** @throws CoordinatorNotAvailableException when {@link #MAX_WRITES} or {@link #MAX_OFFSETS} is reached */
     void requireRoom() {
-        if (writes.size() >= MAX_WRITES) {
-            throw new CoordinatorNotAvailableException(MAX_WRITES + " writes of groups wait for replication");
+        if (writes.size() >= MAX_WRITES || offsetCount >= MAX_OFFSETS) {
+            throw new CoordinatorNotAvailableException(
+                    writes.size() + " writes of groups with " + offsetCount + " offsets wait for replication");
         }
     }
 
@@ -59,7 +71,7 @@ final class UnreplicatedWrites {
 
     /** The same, with an effect that it has once it is replicated, even if nobody waits any more. */
     void add(long nextOffset, Runnable effect, CompletableFuture<Void> replicated) {
-        writes.add(new Write(nextOffset, new ArrayList<>(0), effect, replicated));
+        writes.add(new Write(nextOffset, List.of(), effect, replicated));
     }
 
     /**
@@ -70,15 +82,17 @@ final class UnreplicatedWrites {
     void addOffsets(
             long firstOffset,
             ProducerIdAndEpoch producer,
-            List<CoordinatorRecord> commits,
+            List<CoordinatorRecord> records,
             CompletableFuture<Void> replicated) {
-        List<Pending> offsets = new ArrayList<>(commits.size());
-        for (CoordinatorRecord commit : commits) {
+        List<Pending> offsets = new ArrayList<>(records.size());
+        for (CoordinatorRecord commit : records) {
+            commits.add(keyOf(commit), firstOffset + offsets.size());
             offsets.add(new Pending(firstOffset + offsets.size(), producer, commit));
             waitingCommits.merge(keyOf(commit), 1, Integer::sum);
         }
-        writes.add(new Write(firstOffset + commits.size(), offsets, () -> {}, replicated));
-        var unused = replicated.whenComplete((done, failure) -> commits.forEach(commit ->
+        offsetCount += offsets.size();
+        writes.add(new Write(firstOffset + records.size(), offsets, () -> {}, replicated));
+        var unused = replicated.whenComplete((done, failure) -> records.forEach(commit ->
                 waitingCommits.computeIfPresent(keyOf(commit), (key, count) -> count == 1 ? null : count - 1)));
     }
 
@@ -92,25 +106,20 @@ final class UnreplicatedWrites {
                         new OffsetCommitKey().setGroup(group).setTopic(topic).setPartition(partition));
     }
 
-    /** The keys of pending offset commits that match. */
-    List<OffsetCommitKey> keys(Predicate<OffsetCommitKey> matching) {
-        return writes.stream()
-                .flatMap(write -> write.offsets().stream())
-                .map(Pending::key)
-                .filter(matching)
-                .distinct()
-                .toList();
-    }
-
     /** Discards pending commits of a key, because a deletion was written after them. */
     void discard(OffsetCommitKey key) {
-        writes.forEach(write -> write.offsets().removeIf(offset -> offset.key().equals(key)));
+        commits.removeAll(key);
     }
 
     void completeUpTo(long highWatermark, Replay replay) {
         while (!writes.isEmpty() && writes.peek().nextOffset() <= highWatermark) {
             Write write = writes.poll();
-            write.offsets().forEach(offset -> replay.apply(offset.offset(), offset.producer(), offset.commit()));
+            offsetCount -= write.offsets().size();
+            for (Pending pending : write.offsets()) {
+                if (commits.remove(pending.key(), pending.offset())) {
+                    replay.apply(pending.offset(), pending.producer(), pending.commit());
+                }
+            }
             write.effect().run();
             write.replicated().complete(null);
         }

@@ -146,6 +146,34 @@ class LocalGroupCoordinatorTest {
         assertThat(fetch().errorCode()).isEqualTo(Errors.NONE.code());
     }
 
+    /** StopReplica may name the epoch in which this broker leads. */
+    @Test
+    void aResignationOfTheSameEpochCounts() throws Exception {
+        lead(5);
+        awaitLoaded();
+
+        coordinator.onResigned(PARTITION, OptionalInt.of(5));
+
+        assertThat(fetch().errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
+    }
+
+    @Test
+    void offsetsOfPartitionsThatAreDeletedBetweenTwoTriesOfALoadAreRemoved() throws Exception {
+        lead(1);
+        commit(member(), 42);
+        coordinator.close();
+        coordinator = newCoordinator();
+        partitions.unreadable = true;
+        lead(2);
+        await().atMost(SOON).until(() -> fetch().errorCode() == Errors.NOT_COORDINATOR.code());
+
+        coordinator.onPartitionsDeleted(List.of(new TopicPartition("events", 0)));
+        partitions.unreadable = false;
+
+        awaitLoaded();
+        assertThat(committedOffset()).isEqualTo(-1);
+    }
+
     /** KAFKA-9307: a coordinator whose load failed must not stay without its groups for ever. */
     @Test
     void aFailedLoadIsTriedAgainWhileThePartitionIsLedHere() throws Exception {
@@ -378,6 +406,7 @@ class LocalGroupCoordinatorTest {
         commit(member(), 42);
         partitions.append(
                 PARTITION,
+                1,
                 MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[] {0, 1, 99}, new byte[] {1})),
                 (short) 1,
                 VerificationGuard.SENTINEL);
@@ -693,7 +722,7 @@ class LocalGroupCoordinatorTest {
                 .get(10, TimeUnit.SECONDS);
     }
 
-    private static RequestContext context(ApiKeys key) {
+    static RequestContext context(ApiKeys key) {
         return new RequestContext(
                 new RequestHeader(key, key.latestVersion(), "client", 1),
                 "connection",

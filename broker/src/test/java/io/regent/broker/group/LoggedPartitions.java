@@ -28,14 +28,21 @@ final class LoggedPartitions implements GroupPartitions, AutoCloseable {
     private final LogManager logs;
     private final Map<TopicPartition, Integer> led = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Runnable> listeners = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, Integer> ledSince = new ConcurrentHashMap<>();
+    volatile Runnable beforeAppend = () -> {};
     volatile boolean unreadable;
     volatile Runnable beforeRead = () -> {};
     volatile boolean replicating = true;
     volatile boolean tooFewInSync;
 
     LoggedPartitions(Path dir) {
+        this(dir, Map.of());
+    }
+
+    LoggedPartitions(Path dir, Map<String, String> settings) {
         scheduler.startup();
-        logs = new LogManager(LogManagerSettings.from(config(dir, 500)), Time.SYSTEM, scheduler, new IgnoredRefusals());
+        logs = new LogManager(
+                LogManagerSettings.from(config(dir, 500, settings)), Time.SYSTEM, scheduler, new IgnoredRefusals());
         logs.claim(1, "cluster");
         logs.startup(topic -> new Properties(), (logDir, partitions) -> {});
     }
@@ -60,16 +67,26 @@ final class LoggedPartitions implements GroupPartitions, AutoCloseable {
 
     void lead(TopicPartition partition, int leaderEpoch) {
         logs.getOrCreate(partition, Optional.empty(), true);
+        ledSince.putIfAbsent(partition, leaderEpoch);
         led.put(partition, leaderEpoch);
     }
 
     void loseLeadership(TopicPartition partition) {
         led.remove(partition);
+        ledSince.remove(partition);
     }
 
     @Override
-    public long append(TopicPartition partition, MemoryRecords records, short requiredAcks, VerificationGuard guard) {
-        PartitionLog log = leaderLog(partition).orElseThrow(() -> new NotLeaderOrFollowerException("not led"));
+    public long append(
+            TopicPartition partition,
+            int electedInEpoch,
+            MemoryRecords records,
+            short requiredAcks,
+            VerificationGuard guard) {
+        beforeAppend.run();
+        PartitionLog log = leaderLog(partition)
+                .filter(led -> ledSince.get(partition) <= electedInEpoch)
+                .orElseThrow(() -> new NotLeaderOrFollowerException("not led"));
         if (requiredAcks == -1 && tooFewInSync) {
             throw new NotEnoughReplicasException("the leader is alone");
         }
@@ -88,8 +105,15 @@ final class LoggedPartitions implements GroupPartitions, AutoCloseable {
 
     /** All of the log is committed, by this leader or by the one that it follows. */
     void replicate(TopicPartition partition) {
-        PartitionLog log = logs.getLog(partition).orElseThrow();
-        log.updateHighWatermark(log.logEndOffset());
+        replicate(partition, log(partition).logEndOffset());
+    }
+
+    PartitionLog log(TopicPartition partition) {
+        return logs.getLog(partition).orElseThrow();
+    }
+
+    void replicate(TopicPartition partition, long highWatermark) {
+        log(partition).updateHighWatermark(highWatermark);
         Runnable listener = listeners.get(partition);
         if (listener != null) {
             listener.run();

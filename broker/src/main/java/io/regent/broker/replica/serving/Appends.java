@@ -153,10 +153,27 @@ public final class Appends {
      */
     public Partition.Appended appendOfCoordinator(
             TopicPartition topicPartition, MemoryRecords records, short requiredAcks, VerificationGuard guard) {
+        return appendOfCoordinator(topicPartition, Integer.MAX_VALUE, records, requiredAcks, guard);
+    }
+
+    /**
+     * The same, but refused with NOT_LEADER_OR_FOLLOWER if this broker has followed another leader since the given
+     * leader epoch: the records were then derived from an outdated state.
+     */
+    public Partition.Appended appendOfCoordinator(
+            TopicPartition topicPartition,
+            int electedInEpoch,
+            MemoryRecords records,
+            short requiredAcks,
+            VerificationGuard guard) {
         try {
-            Partition.Appended appended = partitions
-                    .require(topicPartition)
-                    .appendAsLeader(records, AppendOrigin.COORDINATOR, requiredAcks, guard);
+            Partition partition = partitions.require(topicPartition);
+            Partition.Appended appended = partition.underRead(() -> {
+                if (partition.commitProgress().orElseThrow(partition::notLeader).ledSince() > electedInEpoch) {
+                    throw partition.notLeader();
+                }
+                return partition.appendAsLeader(records, AppendOrigin.COORDINATOR, requiredAcks, guard);
+            });
             traffic.produceRequested(topicPartition.topic());
             count(topicPartition.topic(), records, appended.info());
             wakeReaders(topicPartition, appended.info().leaderHwChange() == LeaderHwChange.INCREASED);

@@ -149,7 +149,11 @@ class GroupsWithoutCoordinatorTest {
     private static final class NothingLed implements GroupPartitions {
         @Override
         public long append(
-                TopicPartition partition, MemoryRecords records, short requiredAcks, VerificationGuard guard) {
+                TopicPartition partition,
+                int electedInEpoch,
+                MemoryRecords records,
+                short requiredAcks,
+                VerificationGuard guard) {
             throw Errors.NOT_LEADER_OR_FOLLOWER.exception();
         }
 

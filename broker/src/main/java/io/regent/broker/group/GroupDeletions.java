@@ -1,0 +1,109 @@
+package io.regent.broker.group;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.coordinator.group.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.CoordinatorRecordHelpers;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
+import org.apache.kafka.coordinator.group.runtime.CoordinatorResult;
+
+/**
+ * Decides which tombstones a deletion writes. The shard sees a commit only when it is replicated, so its tombstones are
+ * corrected here: an expiry spares what is being written, and an explicit deletion includes it.
+ *
+ * <p>It changes nothing. Used by the partition's events and its loader only.
+ */
+final class GroupDeletions {
+    private final GroupCoordinatorShard groups;
+    private final OffsetWriters unreplicated;
+    private final OpenTransactions transactions;
+
+    GroupDeletions(GroupCoordinatorShard groups, OffsetWriters unreplicated, OpenTransactions transactions) {
+        this.groups = groups;
+        this.unreplicated = unreplicated;
+        this.transactions = transactions;
+    }
+
+    /** @param expired the tombstones of the shard's clean-up */
+    List<CoordinatorRecord> ofExpiry(List<CoordinatorRecord> expired) {
+        return expired.stream().filter(tombstone -> !isBeingWritten(tombstone)).toList();
+    }
+
+    private boolean isBeingWritten(CoordinatorRecord tombstone) {
+        return switch (tombstone.key().message()) {
+            case OffsetCommitKey offset -> unreplicated.contains(offset);
+            case GroupMetadataKey group -> isBeingWritten(group.group());
+            default -> false;
+        };
+    }
+
+    private boolean isBeingWritten(String group) {
+        return unreplicated.containsGroup(group) || transactions.haveOffsetsOf(group);
+    }
+
+    /** Whether the group has a committed offset, or one that is being replicated or in an open transaction. */
+    boolean hasOffsets(String group) {
+        OffsetFetchRequestGroup all =
+                new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
+        return isBeingWritten(group)
+                || !groups.fetchAllOffsets(all, GroupPartition.LATEST).topics().isEmpty();
+    }
+
+    /** A group without members ends with its last offset. */
+    List<CoordinatorRecord> ofUnused(String group) {
+        return hasOffsets(group)
+                ? List.of()
+                : groups.deleteGroups(null, List.of(group)).records();
+    }
+
+    CoordinatorResult<DeletableGroupResult, CoordinatorRecord> ofGroup(RequestContext context, String group) {
+        var deletion = groups.deleteGroups(context, List.of(group));
+        DeletableGroupResult result = deletion.response().iterator().next().duplicate();
+        List<OffsetCommitKey> pending =
+                result.errorCode() == Errors.NONE.code() ? unreplicated.keysOf(group) : List.of();
+        return new CoordinatorResult<>(including(pending.stream(), deletion.records()), result);
+    }
+
+    CoordinatorResult<OffsetDeleteResponseData, CoordinatorRecord> ofOffsets(
+            RequestContext context, OffsetDeleteRequestData request) {
+        var deletion = groups.deleteOffsets(context, request);
+        Stream<OffsetCommitKey> pending = deletion.response().topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.errorCode() == Errors.NONE.code())
+                        .map(partition -> new OffsetCommitKey()
+                                .setGroup(request.groupId())
+                                .setTopic(topic.name())
+                                .setPartition(partition.partitionIndex())))
+                .filter(unreplicated::contains);
+        return new CoordinatorResult<>(including(pending, deletion.records()), deletion.response());
+    }
+
+    /** The tombstones of all offsets of deleted partitions. */
+    List<CoordinatorRecord> ofPartitions(Set<TopicPartition> deleted) {
+        return including(
+                unreplicated.keys().stream()
+                        .filter(key -> deleted.contains(new TopicPartition(key.topic(), key.partition()))),
+                groups.onPartitionsDeleted(List.copyOf(deleted)).records());
+    }
+
+    /** The pending offsets come first: a group's tombstone must follow those of all its offsets. */
+    private static List<CoordinatorRecord> including(Stream<OffsetCommitKey> pending, List<CoordinatorRecord> others) {
+        return Stream.concat(pending.map(GroupDeletions::tombstone), others.stream())
+                .distinct()
+                .toList();
+    }
+
+    private static CoordinatorRecord tombstone(OffsetCommitKey key) {
+        return CoordinatorRecordHelpers.newOffsetCommitTombstoneRecord(key.group(), key.topic(), key.partition());
+    }
+}

@@ -9,6 +9,7 @@ import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -155,9 +156,15 @@ final class LongestLogElection {
                 .setClaims(partition, ClaimRules.afterLeaderResponded(builder.claims(partition), image::isSuspected));
     }
 
-    /** Of equal logs the first wins. */
+    /**
+     * Of equal logs the first wins. Logs without an epoch are compared last, since such a log in between would let one with a lower
+     * epoch win by its offset.
+     */
     private int longest(LogComparison comparison, Replicas brokers) {
         return brokers.stream()
+                .boxed()
+                .sorted(Comparator.comparing(
+                        id -> end(comparison, id).orElse(UNKNOWN).epoch() < 0))
                 .reduce((best, id) -> end(comparison, id)
                                 .orElse(UNKNOWN)
                                 .isLongerThan(end(comparison, best).orElse(UNKNOWN))

@@ -1,8 +1,10 @@
 package io.regent.broker.api.records.session;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -15,15 +17,29 @@ import org.apache.kafka.common.requests.FetchResponse;
 /**
  * One client's fetch session: the partitions that it fetches, in the order in which they are read.
  *
- * <p>Any thread may call it; every method locks the session. Only {@link FetchSessions} writes the fields about age and
- * size.
+ * <p>Any thread may call it. Its partitions and epoch are guarded by its own lock, its usage by that of the cache.
  */
-final class FetchSession {
+class FetchSession {
+    /** Heap of one partition: its key, its entry in the map, and its {@link CachedPartition}. */
+    static final int PARTITION_BYTES = 200;
+
+    /**
+     * What the cache knows of a session, as of its last request.
+     *
+     * @param lastUsedMs of a monotonic clock
+     */
+    record Usage(int partitions, long bytes, long lastUsedMs) {}
+
     /** Identifies a partition by topic id if the client uses ids, even if the name is known; else by name. */
     private record Key(Uuid topicId, String topic, int partition) {
         static Key of(TopicIdPartition id) {
             boolean byId = !id.topicId().equals(Uuid.ZERO_UUID);
             return new Key(id.topicId(), byId ? null : id.topic(), id.partition());
+        }
+
+        /** A name counts since the client chooses it, also for a topic that does not exist. */
+        int heldBytes() {
+            return PARTITION_BYTES + (topic == null ? 0 : topic.length());
         }
     }
 
@@ -33,8 +49,8 @@ final class FetchSession {
 
     final boolean usesTopicIds;
     final long creationMs;
-    long lastUsedMs;
-    int cachedSize;
+    private Usage usage;
+    private long heldBytes;
     private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
     private final Map<Key, CachedPartition> partitions = new LinkedHashMap<>();
 
@@ -43,7 +59,20 @@ final class FetchSession {
         this.privileged = privileged;
         this.usesTopicIds = usesTopicIds;
         this.creationMs = nowMs;
-        this.lastUsedMs = nowMs;
+    }
+
+    /** The usage of a session that is opened with these partitions. */
+    static Usage usageOf(Collection<TopicIdPartition> ids, long nowMs) {
+        return new Usage(
+                ids.size(), ids.stream().mapToLong(id -> Key.of(id).heldBytes()).sum(), nowMs);
+    }
+
+    Usage usage() {
+        return usage;
+    }
+
+    void setUsage(Usage current) {
+        usage = current;
     }
 
     /** Fills a new session with the partitions of its full fetch, and with what is sent in response. */
@@ -53,31 +82,46 @@ final class FetchSession {
         answered.forEach((partition, data) -> {
             CachedPartition cached = new CachedPartition(partition, requested.get(partition));
             cached.updateSent(data);
-            partitions.put(Key.of(partition), cached);
+            add(Key.of(partition), cached);
         });
     }
 
-    synchronized int epoch() {
-        return epoch;
+    private void add(Key key, CachedPartition partition) {
+        if (partitions.put(key, partition) == null) {
+            heldBytes += key.heldBytes();
+        }
     }
 
-    synchronized int size() {
-        return partitions.size();
+    private void forget(Key key) {
+        if (partitions.remove(key) != null) {
+            heldBytes -= key.heldBytes();
+        }
     }
 
-    /** Applies an incremental request, and moves to the next session epoch. */
-    synchronized void update(
-            Map<TopicIdPartition, FetchRequest.PartitionData> requested, List<TopicIdPartition> forgotten) {
+    /**
+     * Applies an incremental request, and moves to the next session epoch.
+     *
+     * @return the usage after it; empty if the request has the wrong epoch
+     */
+    synchronized Optional<Usage> update(
+            int requestEpoch,
+            Map<TopicIdPartition, FetchRequest.PartitionData> requested,
+            List<TopicIdPartition> forgotten,
+            long nowMs) {
+        if (requestEpoch != epoch) {
+            return Optional.empty();
+        }
         requested.forEach((partition, data) -> {
             CachedPartition known = partitions.get(Key.of(partition));
             if (known == null) {
-                partitions.put(Key.of(partition), new CachedPartition(partition, data));
+                add(Key.of(partition), new CachedPartition(partition, data));
             } else {
                 known.updateRequest(data);
             }
         });
-        forgotten.forEach(partition -> partitions.remove(Key.of(partition)));
+        forgotten.forEach(partition -> forget(Key.of(partition)));
         epoch = FetchMetadata.nextEpoch(epoch);
+        return Optional.of(new Usage(partitions.size(), heldBytes, nowMs));
     }
 
     synchronized void forEach(

@@ -31,8 +31,16 @@ class FetchSessionsTest {
     private static final MemoryRecords RECORDS =
             MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("value".getBytes(UTF_8)));
 
-    private final FakeTime time = new FakeTime(1_000_000);
-    private final FetchSessions sessions = new FetchSessions(2, time);
+    private static final int MAX_PARTITIONS = 6;
+
+    private long wallClockJumpMs;
+    private final FakeTime time = new FakeTime(1_000_000) {
+        @Override
+        public long milliseconds() {
+            return super.milliseconds() + wallClockJumpMs;
+        }
+    };
+    private final FetchSessions sessions = new FetchSessions(2, MAX_PARTITIONS * FetchSession.PARTITION_BYTES, time);
 
     @AfterEach
     void close() {
@@ -131,11 +139,82 @@ class FetchSessionsTest {
     @Test
     void anUnusedSessionIsEvictedForAnyOther() {
         int idle = open(true, 0, 1);
-        time.sleep(FetchSessions.EVICTION_MS + 1);
+        time.sleep(SessionCache.EVICTION_MS + 1);
         open(true, 0);
 
         assertThat(open(false, 0)).isNotEqualTo(FetchMetadata.INVALID_SESSION_ID);
         assertThat(refusal(request(idle, 1, true))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    }
+
+    @Test
+    void sessionsInUseAreEvictedForALargerOneButNotForOneOfTheSameSize() {
+        int first = open(false, 0);
+        int second = open(false, 0);
+        time.sleep(SessionCache.EVICTION_MS + 1);
+        assertThat(refusal(request(first, 1, false))).isEqualTo(Errors.NONE);
+        assertThat(refusal(request(second, 1, false))).isEqualTo(Errors.NONE);
+
+        for (int attempt = 0; attempt < 200; attempt++) {
+            assertThat(open(false, 0)).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
+        }
+        assertThat(open(false, 0, 1)).isNotEqualTo(FetchMetadata.INVALID_SESSION_ID);
+    }
+
+    @Test
+    void aJumpOfTheWallClockEvictsNoSession() {
+        open(false, 0);
+        open(false, 0);
+
+        wallClockJumpMs = 10 * SessionCache.EVICTION_MS;
+
+        assertThat(open(false, 0, 1)).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
+    }
+
+    @Test
+    void aConsumerWhosePartitionsDoNotFitIsServedWithoutASession() {
+        open(false, 0, 1, 2, 3);
+
+        FetchContext context = sessions.context(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0, 1, 2), NAMES);
+        FetchResponse response = context.respond(answers(context, 1));
+
+        assertThat(response.error()).isEqualTo(Errors.NONE);
+        assertThat(response.sessionId()).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
+        assertThat(partitionsOf(response)).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aSessionThatOutgrowsTheMemoryIsClosedAndFreesIt() {
+        int id = open(false, 0, 1, 2, 3);
+
+        assertThat(refusal(request(id, 1, false, 4, 5))).isEqualTo(Errors.NONE);
+        assertThat(refusal(request(id, 2, false, 6))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+
+        assertThat(open(false, 0, 1, 2, 3, 4, 5)).isNotEqualTo(FetchMetadata.INVALID_SESSION_ID);
+    }
+
+    @Test
+    void aFollowerTakesTheMemoryOfAsManyConsumersAsItNeeds() {
+        int first = open(false, 0, 1, 2);
+        int second = open(false, 0, 1, 2);
+
+        assertThat(open(true, 0, 1, 2, 3, 4)).isNotEqualTo(FetchMetadata.INVALID_SESSION_ID);
+
+        assertThat(refusal(request(first, 1, false))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(refusal(request(second, 1, false))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    }
+
+    @Test
+    void aLongTopicNameCountsAsMemory() {
+        var requested = Map.of(
+                new TopicPartition("x".repeat(MAX_PARTITIONS * FetchSession.PARTITION_BYTES), 0),
+                new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1000, Optional.empty()));
+        FetchContext context = sessions.context(
+                FetchRequest.Builder.forConsumer(WITHOUT_IDS, 0, 1, requested)
+                        .metadata(FetchMetadata.INITIAL)
+                        .build(WITHOUT_IDS),
+                NAMES);
+
+        assertThat(context.respond(answers(context)).sessionId()).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
     }
 
     private int open(boolean follower, int... partitions) {

@@ -21,6 +21,7 @@ import io.regent.broker.plugin.SecurityProviders;
 import io.regent.broker.plugin.YammerReporters;
 import io.regent.broker.quota.CallbackMetadata;
 import io.regent.broker.quota.ClientQuotas;
+import io.regent.broker.quota.SteadyTime;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.AlterPartitionSender;
@@ -76,6 +77,7 @@ final class BrokerAssembly {
     private final Consumer<String> end;
     private final MetadataCache metadata;
     private final StoppableClock clock = new StoppableClock();
+    private final Time sensorClock = new SteadyTime(Time.SYSTEM);
     private volatile boolean cutOff;
 
     private RequestServer server;
@@ -202,7 +204,7 @@ final class BrokerAssembly {
     }
 
     private void openSensors() {
-        sensors = MetricReporters.newSensors(config);
+        sensors = MetricReporters.newSensors(config, sensorClock);
         parts.push("sensors", sensors);
         server.measureIn(sensors);
     }
@@ -246,7 +248,7 @@ final class BrokerAssembly {
             }
             metadata.addListener(new CallbackMetadata(plugin, cluster.clusterId(), config.interBrokerListenerName()));
         });
-        ClientQuotas quotas = new ClientQuotas(sensors, clock, config, callback);
+        ClientQuotas quotas = new ClientQuotas(sensors, sensorClock, config, callback);
         configFeeds.clientQuotas(quotas);
         server.limitTraffic(quotas);
     }

@@ -39,6 +39,7 @@ import org.apache.kafka.common.metrics.MetricsContext;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.security.auth.SecurityProviderCreator;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.junit.jupiter.api.AfterAll;
@@ -328,7 +329,7 @@ class PluginsTest {
     void theReporterForJmxCanBeLeftOut() {
         BrokerConfig config = BrokerConfig.fromMap(
                 Map.of("zookeeper.connect", cluster.zooKeeperConnect(), "auto.include.jmx.reporter", "false"));
-        try (Metrics sensors = MetricReporters.newSensors(config)) {
+        try (Metrics sensors = MetricReporters.newSensors(config, Time.SYSTEM)) {
             MetricReporters.start(
                     new DynamicConfig(config, new DynamicKeys(BrokerConfig.definitions()), config::with),
                     sensors,

@@ -56,7 +56,7 @@ public final class MetricReporters implements Reconfigurable {
     }
 
     /** A registry without reporters, which samples as configured. Unused sensors may expire. */
-    public static Metrics newSensors(AbstractConfig config) {
+    public static Metrics newSensors(AbstractConfig config, Time time) {
         MetricConfig sampling = new MetricConfig()
                 .samples(config.getInt(MetricConfigs.METRIC_NUM_SAMPLES_CONFIG))
                 .timeWindow(config.getLong(MetricConfigs.METRIC_SAMPLE_WINDOW_MS_CONFIG), TimeUnit.MILLISECONDS);
@@ -69,7 +69,7 @@ public final class MetricReporters implements Reconfigurable {
                     MetricConfigs.METRIC_RECORDING_LEVEL_CONFIG,
                     level);
         }
-        return new Metrics(sampling, new CopyOnWriteArrayList<>(), Time.SYSTEM, true);
+        return new Metrics(sampling, new CopyOnWriteArrayList<>(), time, true);
     }
 
     /** Starts the reporters, which follow the configuration from then on. */

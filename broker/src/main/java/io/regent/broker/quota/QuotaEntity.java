@@ -40,9 +40,23 @@ record QuotaEntity(Optional<String> user, Optional<String> clientId) implements 
 
     /**
      * The entity whose rate is measured against this quota: under a default, each user and client id has its own rate.
+     * An empty name counts as none.
      */
     QuotaEntity sharedBy(String actualUser, String actualClientId) {
-        return new QuotaEntity(user.map(any -> actualUser), clientId.map(any -> actualClientId));
+        return new QuotaEntity(
+                user.map(any -> actualUser).filter(name -> !name.isEmpty()),
+                clientId.map(any -> actualClientId).filter(name -> !name.isEmpty()));
+    }
+
+    /** This entity, and then the defaults that have the same parts, the most specific first. */
+    List<QuotaEntity> withDefaults() {
+        Optional<String> anyUser = user.map(name -> DEFAULT);
+        Optional<String> anyClient = clientId.map(name -> DEFAULT);
+        return List.of(
+                this,
+                new QuotaEntity(user, anyClient),
+                new QuotaEntity(anyUser, clientId),
+                new QuotaEntity(anyUser, anyClient));
     }
 
     private record Part(String name, ClientQuotaEntity.ConfigEntityType entityType)

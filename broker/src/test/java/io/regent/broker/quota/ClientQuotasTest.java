@@ -28,6 +28,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
 
 class ClientQuotasTest {
     private static final int SAMPLES = 11;
@@ -250,5 +252,49 @@ class ClientQuotasTest {
         }
 
         assertThat(outside).isZero();
+    }
+
+    @ParameterizedTest
+    @NullAndEmptySource
+    void aClientWithoutAnIdHasOnlyTheQuotaOfItsUser(String none) {
+        Map<String, String> low = Map.of("producer_byte_rate", "1");
+        quotas.setClient("<default>", low);
+        assertThat(produce(none, 10_000)).isZero();
+        quotas.setUser("<default>/clients/<default>", low);
+        assertThat(produce(none, 10_000)).isZero();
+        quotas.setUser("ANONYMOUS/clients/<default>", low);
+        assertThat(produce(none, 10_000)).isZero();
+        assertThat(produce("app", 10_000)).isPositive();
+
+        quotas.setUser("<default>", low);
+        assertThat(produce(none, 10_000)).isPositive();
+        quotas.setUser("ANONYMOUS", Map.of("producer_byte_rate", "1000000000"));
+        assertThat(produce(none, 10_000)).isZero();
+    }
+
+    @Test
+    void aUserWithoutANameHasAtMostTheQuotaOfItsClientId() {
+        ConfiguredQuotas configured = new ConfiguredQuotas();
+        KafkaPrincipal nameless = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "");
+        configured.set(QuotaEntity.ofUser(QuotaEntity.DEFAULT), Map.of(QuotaKind.PRODUCE, 1.0));
+        assertThat(configured.limit(QuotaKind.PRODUCE, nameless, "app")).isEmpty();
+        configured.set(QuotaEntity.of(QuotaEntity.DEFAULT, "app"), Map.of(QuotaKind.PRODUCE, 2.0));
+        assertThat(configured.limit(QuotaKind.PRODUCE, nameless, "app")).isEmpty();
+        configured.set(QuotaEntity.ofClient("app"), Map.of(QuotaKind.PRODUCE, 3.0));
+        assertThat(configured.limit(QuotaKind.PRODUCE, nameless, "app").map(QuotaSource.Limit::perSecond))
+                .hasValue(3.0);
+    }
+
+    @Test
+    void eachClientAddsTheSameNumberOfMetricsHoweverOftenItSends() {
+        quotas.setClient("<default>", Map.of("producer_byte_rate", "1"));
+        int before = metrics.metrics().size();
+        int clients = 1_000;
+
+        for (int i = 0; i < 3 * clients; i++) {
+            assertThat(produce("app-" + i % clients, 10_000)).isPositive();
+        }
+
+        assertThat(metrics.metrics()).hasSize(before + 2 * clients);
     }
 }

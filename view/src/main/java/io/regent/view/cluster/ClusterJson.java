@@ -35,7 +35,7 @@ public final class ClusterJson implements AutoCloseable {
         this.history = new ClusterHistory(broker.metadata().current(), System::currentTimeMillis);
         this.terms = new Terms(broker.brokerId(), broker.controller());
         this.transactions = new TransactionsJson(broker.transactions(), System::currentTimeMillis);
-        this.reassignments = new Latest<>(List.of(), broker.reassignments(), System::currentTimeMillis);
+        this.reassignments = new Latest<>(List.of(), broker.reassignments());
         broker.metadata().addListener(history);
         broker.metadata().addListener((now, deleted) -> terms.look());
         history.start();

@@ -18,13 +18,19 @@ final class Latest<T> {
 
     private final Supplier<CompletableFuture<T>> source;
     private final LongSupplier clockMs;
-    private final AtomicLong requestedMs = new AtomicLong();
+    private final AtomicLong requestedMs;
     private volatile T latest;
 
+    Latest(T initial, Supplier<CompletableFuture<T>> source) {
+        this(initial, source, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
+
+    /** @param clockMs a monotonic clock, with any origin */
     Latest(T initial, Supplier<CompletableFuture<T>> source, LongSupplier clockMs) {
         this.latest = initial;
         this.source = source;
         this.clockMs = clockMs;
+        this.requestedMs = new AtomicLong(clockMs.getAsLong() - INTERVAL_MS);
     }
 
     T get() {

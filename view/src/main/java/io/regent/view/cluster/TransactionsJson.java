@@ -28,14 +28,11 @@ final class TransactionsJson {
     private final Latest<Answer> latest;
 
     TransactionsJson(Supplier<CompletableFuture<List<OpenTransaction>>> source, LongSupplier clockMs) {
-        latest = new Latest<>(
-                new Answer(0, List.of(), 0),
-                () -> {
-                    // Counted here, and not on the coordinator's thread.
-                    int latePartitions = latePartitions();
-                    return source.get().thenApply(open -> new Answer(clockMs.getAsLong(), open, latePartitions));
-                },
-                clockMs);
+        latest = new Latest<>(new Answer(0, List.of(), 0), () -> {
+            // Counted here, and not on the coordinator's thread.
+            int latePartitions = latePartitions();
+            return source.get().thenApply(open -> new Answer(clockMs.getAsLong(), open, latePartitions));
+        });
     }
 
     private static int latePartitions() {

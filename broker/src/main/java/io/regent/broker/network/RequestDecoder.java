@@ -20,6 +20,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * that an ApiVersions request named (KIP-511). It does no I/O.
  */
 final class RequestDecoder {
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
     private final String connectionId;
     private final InetSocketAddress peer;
     private final ListenerName listener;
@@ -73,7 +75,7 @@ final class RequestDecoder {
      */
     static int check(RequestContext context, ByteBuffer body) {
         try {
-            return RequestSanityCheck.checkBody(context.header, context.fromPrivilegedListener, body);
+            return RequestSanityCheck.checkBody(context.header, context.fromPrivilegedListener, body, HEAP_BYTES);
         } catch (RuntimeException e) {
             throw new InvalidRequestException(reasonOf(e), e);
         }

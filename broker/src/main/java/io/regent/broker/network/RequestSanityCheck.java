@@ -1,9 +1,8 @@
 package io.regent.broker.network;
 
 import java.nio.ByteBuffer;
-import java.util.EnumSet;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,43 +26,49 @@ final class RequestSanityCheck {
     /** Headers are parsed on the event loop, which must not copy much. */
     static final int MAX_HEADER_TAG_BYTES = 1024;
 
-    /** An entry of a few bytes takes some hundred until it is answered. One request gets one for each KB of the heap. */
-    static final int MAX_ENTRIES =
-            (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 1024);
+    /** What a request may have of a cluster of 200,000 partitions: each partition, a topic for each, and their details. */
+    private static final int CLUSTER_ENTRIES = 600_000;
 
-    /** Fewer, since all handler threads may parse one at a time. A producer's megabyte holds 15,000 batches at most. */
-    static final int MAX_PRODUCE_ENTRIES = 100_000;
+    /** An entry of a few bytes takes at most about this much heap until its response is sent. */
+    private static final int HEAP_BYTES_PER_ENTRY = 400;
+
+    /** More entries than a cluster needs get a smaller share of the heap. */
+    private static final int HEAP_BYTES_PER_FURTHER_ENTRY = 1024;
+
+    /** Fewer, since all handler threads may parse one at a time. */
+    private static final int MAX_EMPTY_PRODUCE_ENTRIES = 100_000;
+
+    /** A Produce may have more if they hold records: a topic and a partition with the smallest batch take twice this. */
+    private static final int BYTES_PER_PRODUCE_ENTRY = 32;
+
+    /** Entries are counted in these parts. */
+    private static final int PARTS_PER_ENTRY = 16;
+
+    /** The parts that an element of these lists counts. The response has nothing for it, and a broker id is not even an object. */
+    private static final Map<String, Integer> PARTS_OF_DETAILS =
+            Map.of("replicas", 1, "broker_ids", 1, "configs", 4, "configuration_keys", 4, "ops", 4);
 
     /** A shorter body costs little whatever it holds, unless it has named lists. */
     private static final int CHECKED_FROM_BYTES = 4096;
 
     private static final short FIRST_HEADER_WITH_TAGS = 2;
 
-    /** Requests with lists in which the parser searches elements by name. */
-    private static final Set<ApiKeys> WITH_NAMED_LISTS = EnumSet.of(
-            ApiKeys.PRODUCE,
-            ApiKeys.JOIN_GROUP,
-            ApiKeys.CREATE_TOPICS,
-            ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-            ApiKeys.ADD_PARTITIONS_TO_TXN,
-            ApiKeys.ALTER_CONFIGS,
-            ApiKeys.ALTER_REPLICA_LOG_DIRS,
-            ApiKeys.DESCRIBE_LOG_DIRS,
-            ApiKeys.CREATE_PARTITIONS,
-            ApiKeys.ELECT_LEADERS,
-            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-            ApiKeys.OFFSET_DELETE,
-            ApiKeys.UPDATE_FEATURES);
-
     private final ByteBuffer in;
-    private final boolean namedLists;
-    private final int maxEntries;
-    private int entries;
+    private final Map<String, Integer> namedLists;
+    private final long maxEntries;
+    private long parts;
 
-    private RequestSanityCheck(ApiKeys key, ByteBuffer in) {
+    private RequestSanityCheck(ApiKeys key, ByteBuffer in, long heapBytes) {
         this.in = in;
-        this.namedLists = WITH_NAMED_LISTS.contains(key);
-        this.maxEntries = key == ApiKeys.PRODUCE ? MAX_PRODUCE_ENTRIES : MAX_ENTRIES;
+        this.namedLists = NamedLists.of(key);
+        long ofProduce = Math.max(MAX_EMPTY_PRODUCE_ENTRIES, in.remaining() / BYTES_PER_PRODUCE_ENTRY);
+        this.maxEntries = Math.min(maxEntries(heapBytes), key == ApiKeys.PRODUCE ? ofProduce : Integer.MAX_VALUE);
+    }
+
+    /** How many entries the lists of one request may have. */
+    static long maxEntries(long heapBytes) {
+        return Math.max(
+                Math.min(CLUSTER_ENTRIES, heapBytes / HEAP_BYTES_PER_ENTRY), heapBytes / HEAP_BYTES_PER_FURTHER_ENTRY);
     }
 
     /** @throws InvalidRequestException when the frame's header is one that no client sends to a broker */
@@ -98,48 +103,51 @@ final class RequestSanityCheck {
     /**
      * Checks the lists of a body. The controller's requests are as large as the cluster, and pass.
      *
+     * @param heapBytes the limit of the heap
      * @return how many entries they have; 0 where they need not be counted
      * @throws RuntimeException when there are too many, their names are too much alike, or they cannot be read
      */
-    static int checkBody(RequestHeader header, boolean interBrokerListener, ByteBuffer body) {
+    static int checkBody(RequestHeader header, boolean interBrokerListener, ByteBuffer body, long heapBytes) {
         ApiKeys key = header.apiKey();
-        boolean harmless = WITH_NAMED_LISTS.contains(key)
-                ? body.remaining() < NamedLists.MAX_REPEATS
-                : body.remaining() < CHECKED_FROM_BYTES || (key.clusterAction && interBrokerListener);
+        boolean harmless = NamedLists.of(key).isEmpty()
+                ? body.remaining() < CHECKED_FROM_BYTES || (key.clusterAction && interBrokerListener)
+                : body.remaining() < NamedLists.MAX_REPEATS;
         if (harmless || (key == ApiKeys.API_VERSIONS && !key.isVersionSupported(header.apiVersion()))) {
             return 0;
         }
         if (!key.isVersionSupported(header.apiVersion())) {
             throw new InvalidRequestException(key.name + " has no version " + header.apiVersion());
         }
-        RequestSanityCheck check = new RequestSanityCheck(key, body.duplicate());
-        var unused = check.structure(key.messageType.requestSchemas()[header.apiVersion()]);
+        RequestSanityCheck check = new RequestSanityCheck(key, body.duplicate(), heapBytes);
+        var unused = check.structure(key.messageType.requestSchemas()[header.apiVersion()], 0);
         // The parser may read on beyond the stated size of a tagged field.
-        check.count(check.in.remaining());
-        return check.entries;
+        check.count(check.in.remaining(), PARTS_PER_ENTRY);
+        return (int) Math.ceilDiv(check.parts, PARTS_PER_ENTRY);
     }
 
-    /** Reads a structure, and returns its name: the first string field, or else the first field. */
-    private Object structure(Schema schema) {
-        Object name = null;
+    /** Reads a structure, and returns the hash of its first {@code keyFields} fields, as the parser's classes compute it. */
+    private int structure(Schema schema, int keyFields) {
+        int hash = 0;
+        int index = 0;
         for (BoundField field : schema.fields()) {
             Object value = value(field.def.name, field.def.type);
-            name = name == null || (value instanceof String && !(name instanceof String)) ? value : name;
+            if (index++ < keyFields) {
+                hash = 31 * hash + Objects.hashCode(value);
+            }
         }
-        return name;
+        return hash;
     }
 
-    /** Reads a field; null for those that cannot be a name. */
+    /** Reads a field; null for those that cannot be part of a key. */
     private Object value(String field, Type type) {
         if (type instanceof Schema schema) {
-            return structure(schema);
-        }
-        if (type.isArray()) {
+            var unused = structure(schema, 0);
+        } else if (type.isArray()) {
             int length = type instanceof CompactArrayOf ? ByteUtils.readUnsignedVarint(in) - 1 : in.getInt();
             list(field, Math.max(0, length), type.arrayElementType().orElseThrow());
         } else if (type instanceof TaggedFields) {
             // What they hold is unknown here, so each byte counts as an entry.
-            count(skipTags(ByteUtils.readUnsignedVarint(in), in));
+            count(skipTags(ByteUtils.readUnsignedVarint(in), in), PARTS_PER_ENTRY);
         } else if (type == Type.RECORDS) {
             Type.NULLABLE_BYTES.read(in);
         } else if (type == Type.COMPACT_RECORDS) {
@@ -151,14 +159,15 @@ final class RequestSanityCheck {
     }
 
     private void list(String field, int length, Type element) {
-        count(length);
+        count(length, PARTS_OF_DETAILS.getOrDefault(field, PARTS_PER_ENTRY));
         if (length > in.remaining()) {
             throw new InvalidRequestException("it ends before its " + length + " " + field);
         }
-        if (namedLists && length > NamedLists.MAX_REPEATS && element instanceof Schema schema) {
+        if (length > NamedLists.MAX_REPEATS && namedLists.containsKey(field) && element instanceof Schema schema) {
+            int keyFields = namedLists.get(field);
             int[] hashes = new int[length];
             for (int i = 0; i < length; i++) {
-                hashes[i] = Objects.hashCode(structure(schema));
+                hashes[i] = structure(schema, keyFields);
             }
             NamedLists.check(field, hashes);
         } else {
@@ -168,11 +177,11 @@ final class RequestSanityCheck {
         }
     }
 
-    private void count(int more) {
-        if (more > maxEntries - entries) {
+    private void count(int elements, int partsEach) {
+        parts += (long) elements * partsEach;
+        if (parts > maxEntries * PARTS_PER_ENTRY) {
             throw new InvalidRequestException("its lists have more than " + maxEntries + " entries");
         }
-        entries += more;
     }
 
     /** Returns how many bytes it skipped. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
@@ -105,13 +106,28 @@ final class ProducerValidation {
             throw new InvalidTxnStateException("A transactional record of producer " + batch.producerId()
                     + " belongs to no transaction that its coordinator has confirmed");
         }
-        if (origin == AppendOrigin.CLIENT && batch.baseSequence() > begun.lowestSequence()) {
+        if (origin != AppendOrigin.CLIENT || batch.baseSequence() <= begun.lowestSequence()) {
+            return;
+        }
+        if (followsLast(batch)) {
+            // The lower sequence number was that of a late duplicate, which nobody retries. Kafka's check of sequence
+            // numbers would wait for it too.
+            producers.clearVerificationStateEntry(batch.producerId());
+        } else {
             // Of all errors that make a client repeat a batch, this one has no other effect. Some clients abort the
             // transaction when they are told of a gap.
             throw new NotEnoughReplicasException("Sequence number " + batch.baseSequence() + " of producer "
                     + batch.producerId() + " comes before " + begun.lowestSequence()
                     + ", which was refused for a moment");
         }
+    }
+
+    private boolean followsLast(RecordBatch batch) {
+        return producers
+                .lastEntry(batch.producerId())
+                .filter(last -> last.producerEpoch() == batch.producerEpoch())
+                .filter(last -> batch.baseSequence() == DefaultRecordBatch.incrementSequence(last.lastSeq(), 1))
+                .isPresent();
     }
 
     private boolean hasOlderEpoch(RecordBatch batch) {

@@ -75,6 +75,17 @@ class TransactionVerificationTest {
         assertThat(log.logEndOffset()).isEqualTo(2);
     }
 
+    @Test
+    void aLateDuplicateOfTheLastTransactionDoesNotHoldUpTheNextOne() {
+        append(0, 0, verify(0, 0));
+        end(0);
+        verify(0, 0);
+
+        append(1, 0, verify(1, 0));
+
+        assertThat(log.logEndOffset()).isEqualTo(3);
+    }
+
     private VerificationGuard verify(int sequence, int epoch) {
         return log.producers().startVerification(PRODUCER, sequence, (short) epoch);
     }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -88,7 +89,7 @@ public final class ProduceHandler implements RequestHandler {
         if (RequestUtils.hasTransactionalRecords(body)) {
             appendVerified(request, body, accepted, refused);
         } else {
-            append(request, body, accepted, refused, Map.of());
+            append(request, body, accepted, refused, Set.of(), Map.of());
         }
     }
 
@@ -114,7 +115,7 @@ public final class ProduceHandler implements RequestHandler {
                 accepted.remove(partition);
                 refused.put(partition, TransactionalBatches.refusal(error, body.version()));
             });
-            append(request, body, accepted, refused, verified.guards());
+            append(request, body, accepted, refused, batches.firstSequences().keySet(), verified.guards());
         };
         if (verification.isDone()) {
             rest.accept(verification.join());
@@ -138,6 +139,7 @@ public final class ProduceHandler implements RequestHandler {
             ProduceRequest body,
             Map<TopicPartition, MemoryRecords> accepted,
             Map<TopicPartition, PartitionResponse> refused,
+            Set<TopicPartition> transactional,
             Map<TopicPartition, VerificationGuard> guards) {
         boolean internalTopicsAllowed = ADMIN_CLIENT_ID.equals(request.header().clientId());
         AppendRequest append = AppendRequest.ofClient(body.acks(), body.timeout(), internalTopicsAllowed, accepted)
@@ -145,7 +147,9 @@ public final class ProduceHandler implements RequestHandler {
         short acks = body.acks();
         Responses.whenDone(replicas.appends().append(append), request, appended -> {
             Map<TopicPartition, PartitionResponse> outcomes = new HashMap<>(refused);
-            outcomes.putAll(appended);
+            appended.forEach((partition, outcome) -> outcomes.put(
+                    partition,
+                    transactional.contains(partition) ? TransactionalBatches.afterVerification(outcome) : outcome));
             if (acks == 0) {
                 answerWithoutResponse(request, outcomes);
             } else {

@@ -1,5 +1,6 @@
 package io.regent.broker.api.records;
 
+import io.regent.broker.txn.TransactionVerifier;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -37,6 +38,17 @@ record TransactionalBatches(ProducerIdAndEpoch producer, Map<TopicPartition, Int
         }
         return new TransactionalBatches(
                 producers.stream().findAny().orElse(ProducerIdAndEpoch.NONE), Map.copyOf(firstSequences));
+    }
+
+    /**
+     * The response to an append after a verification. If that was outdated by then, the producer retries and is verified
+     * again: see {@link TransactionVerifier.Verified}.
+     */
+    static PartitionResponse afterVerification(PartitionResponse appended) {
+        return appended.error == Errors.INVALID_TXN_STATE
+                ? new PartitionResponse(
+                        Errors.NOT_LEADER_OR_FOLLOWER, "The partition changed while the transaction was being verified")
+                : appended;
     }
 
     /** What a producer is told when its transaction could not be verified. */

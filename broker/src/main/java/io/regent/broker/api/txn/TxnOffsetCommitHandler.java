@@ -89,12 +89,22 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
                     Errors refusal = verified.refused().get(offsets);
                     return refusal == null
                             ? groups.commitInTransaction(
-                                    request.context(),
-                                    data,
-                                    verified.guards().getOrDefault(offsets, VerificationGuard.SENTINEL))
+                                            request.context(),
+                                            data,
+                                            verified.guards().getOrDefault(offsets, VerificationGuard.SENTINEL))
+                                    .thenApply(TxnOffsetCommitHandler::afterVerification)
                             : CompletableFuture.completedFuture(TxnOffsetCommitRequest.getErrorResponse(
                                     data, refusal(refusal, request.header().apiVersion())));
                 });
+    }
+
+    /**
+     * If the verification was outdated at the append, the client retries and is verified again: see {@link
+     * TransactionVerifier.Verified}.
+     */
+    private static TxnOffsetCommitResponseData afterVerification(TxnOffsetCommitResponseData response) {
+        replace(response, Errors.INVALID_TXN_STATE, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        return response;
     }
 
     /** A failed verification says nothing of the group's coordinator, so the client repeats the request to it. */
@@ -115,11 +125,15 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
     /** Clients before 2.3 fail when they are told that a coordinator loads. */
     private static TxnOffsetCommitResponse forVersion(Request request, TxnOffsetCommitResponse response) {
         if (request.header().apiVersion() < FIRST_WITH_LOADING) {
-            response.data().topics().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .filter(partition -> partition.errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
-                    .forEach(partition -> partition.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
+            replace(response.data(), Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.COORDINATOR_NOT_AVAILABLE);
         }
         return response;
+    }
+
+    private static void replace(TxnOffsetCommitResponseData response, Errors error, Errors replacement) {
+        response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(partition -> partition.errorCode() == error.code())
+                .forEach(partition -> partition.setErrorCode(replacement.code()));
     }
 }

@@ -397,7 +397,7 @@ final class BrokerAssembly {
                         metadata,
                         groups.requests(),
                         new ProducerIds(remote::reserveProducerIds),
-                        cluster.znodes()::partitionCount));
+                        topic -> cluster.znodes().remainingPartitions(topic, config.deleteTopicEnable())));
         parts.push("transaction coordinator", transactions);
         transactions.start();
         replicas.leadershipListeners().add(transactions);

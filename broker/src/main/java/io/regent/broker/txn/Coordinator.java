@@ -1,7 +1,7 @@
 package io.regent.broker.txn;
 
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +57,8 @@ final class Coordinator {
      * What is around the coordinator.
      *
      * @param producerIds gives ids that nobody had
+     * @param wallClockMs for the timestamps that are stored
+     * @param monotonicMs for all intervals
      * @param thread runs a task in the coordinator's thread
      */
     record Surroundings(
@@ -64,7 +66,8 @@ final class Coordinator {
             PartitionLeaders leaders,
             MarkerLink markers,
             Supplier<CompletableFuture<Long>> producerIds,
-            LongSupplier nowMs,
+            LongSupplier wallClockMs,
+            LongSupplier monotonicMs,
             Executor thread) {}
 
     /** What is known of an id, or why nothing can be said. */
@@ -73,6 +76,7 @@ final class Coordinator {
     private final Settings settings;
     private final StateLog log;
     private final Supplier<CompletableFuture<Long>> producerIds;
+    private final LongSupplier wallClockMs;
     private final Turns turns;
     private final MarkerOutbox markers;
     private final Map<Integer, StatePartition> led = new TreeMap<>();
@@ -84,7 +88,8 @@ final class Coordinator {
         this.settings = settings;
         this.log = surroundings.log();
         this.producerIds = surroundings.producerIds();
-        this.turns = new Turns(surroundings.nowMs(), surroundings.thread());
+        this.wallClockMs = surroundings.wallClockMs();
+        this.turns = new Turns(surroundings.monotonicMs(), surroundings.thread());
         this.markers = new MarkerOutbox(surroundings.leaders(), surroundings.markers(), turns, this::complete);
         turns.after(settings.abortIntervalMs(), this::abortOverdue);
         turns.after(settings.expiryIntervalMs(), this::expireIds);
@@ -112,7 +117,7 @@ final class Coordinator {
                 return;
             }
             if (failure == null) {
-                partition.loaded(loaded);
+                partition.loaded(loaded, wallClockMs.getAsLong(), turns.nowMs());
                 return;
             }
             long pauseMs = FIRST_RELOAD_MS << Math.min(failures, MAX_RELOAD_DOUBLINGS);
@@ -141,13 +146,14 @@ final class Coordinator {
         }
         led.remove(partition);
         current.resign();
+        markers.leadersChanged();
         current.unreplicated().forEach(write -> write.attempt().refuse(Errors.NOT_COORDINATOR));
         current.ids().forEach(id -> id.takeWaiting().forEach(attempt -> attempt.refuse(Errors.NOT_COORDINATOR)));
     }
 
     /** Leaders of partitions may have changed. */
     void metadataChanged() {
-        markers.retryNow();
+        markers.leadersChanged();
     }
 
     /** How many transactions were open at the last look for overdue ones. Any thread may ask. */
@@ -190,7 +196,7 @@ final class Coordinator {
             attempt.request().refusal(known).ifPresentOrElse(attempt::refuse, () -> await(attempt, id.get()));
             return;
         }
-        switch (attempt.request().decide(known, turns.nowMs())) {
+        switch (attempt.request().decide(known, wallClockMs.getAsLong())) {
             case Decision.Answer answer
             when answer.error() == Errors.CONCURRENT_TRANSACTIONS -> await(attempt, id.orElseThrow());
             case Decision.Answer answer -> attempt.answer(outcome(answer.error(), known));
@@ -217,8 +223,8 @@ final class Coordinator {
                 error, state.map(TransactionMetadata::producer).orElse(ProducerIdAndEpoch.NONE));
     }
 
-    private static Errors unavailable(StatePartition partition) {
-        if (partition == null) {
+    private Errors unavailable(StatePartition partition) {
+        if (partition == null || !partition.isStillLed(log)) {
             return Errors.NOT_COORDINATOR;
         }
         return partition.isServing() ? Errors.NONE : Errors.COORDINATOR_LOAD_IN_PROGRESS;
@@ -236,13 +242,16 @@ final class Coordinator {
         requireValid(id, next);
         id.beginWrite();
         attempt.beginsToBeWritten();
-        long nowMs = turns.nowMs();
         if (!checksWrites) {
             checksWrites = true;
             turns.after(CHECK_WRITES_MS, this::answerOverdue);
         }
         partition.decide(new StatePartition.Write(
-                id, next, attempt, nowMs + settings.writeTimeoutMs(), StateRecords.record(id.name(), next, nowMs)));
+                id,
+                next,
+                attempt,
+                turns.nowMs() + settings.writeTimeoutMs(),
+                StateRecords.record(id.name(), next, wallClockMs.getAsLong())));
     }
 
     /** A decision that breaks these rules would be in the log for ever, and mislead every later coordinator. */
@@ -281,10 +290,17 @@ final class Coordinator {
     }
 
     private void append(StatePartition partition) {
+        if (!partition.hasDecided()) {
+            return;
+        }
         int maxBytes = log.maxBatchBytes(partition.number());
         for (List<StatePartition.Write> batch = partition.nextBatch(maxBytes);
                 !batch.isEmpty();
                 batch = partition.nextBatch(maxBytes)) {
+            if (!partition.isStillLed(log)) {
+                batch.forEach(write -> notWritten(partition, write, Errors.NOT_COORDINATOR));
+                continue;
+            }
             SimpleRecord[] records =
                     batch.stream().map(StatePartition.Write::record).toArray(SimpleRecord[]::new);
             try {
@@ -311,7 +327,7 @@ final class Coordinator {
     /** Nothing of it is in the log, so the id stays as it is. */
     private static void notWritten(StatePartition partition, StatePartition.Write write, Errors error) {
         TransactionalId id = write.id();
-        id.endWrite(id.current());
+        id.cancelWrite();
         partition.removeIfUnknown(id);
         write.attempt().refuse(error);
         id.takeWaiting().forEach(attempt -> attempt.refuse(error));
@@ -336,7 +352,7 @@ final class Coordinator {
 
     private void replicated(StatePartition partition, StatePartition.Write write) {
         TransactionalId id = write.id();
-        id.endWrite(write.next());
+        id.endWrite(write.next(), turns.nowMs());
         partition.removeIfUnknown(id);
         write.attempt().answer(outcome(Errors.NONE, write.next()));
         sendMarkers(partition, id);
@@ -363,38 +379,40 @@ final class Coordinator {
     private void abortOverdue() {
         turns.after(settings.abortIntervalMs(), this::abortOverdue);
         long nowMs = turns.nowMs();
-        openTransactions =
-                idsWhose(state -> state.state() == TransactionState.ONGOING).size();
-        for (String id : idsWhose(state -> TransactionRequest.AbortOverdue.isOverdue(state, nowMs))) {
-            request(id, new TransactionRequest.AbortOverdue(), done -> {
-                if (done.error() == Errors.NONE) {
-                    LOG.info("Aborted the transaction of {}, which took longer than its timeout", id);
-                } else {
-                    LOG.debug("Could not abort the transaction of {} yet: {}", id, done.error());
-                }
-            });
-        }
+        openTransactions = idsThat(TransactionalId::isOngoing).size();
+        idsThat(id -> id.isOverdue(nowMs)).forEach(this::abort);
+    }
+
+    private void abort(String id, TransactionMetadata overdue) {
+        request(id, new TransactionRequest.AbortOverdue(overdue), done -> {
+            if (done.error() != Errors.NONE) {
+                LOG.debug("Could not abort the transaction of {} yet: {}", id, done.error());
+            } else if (!done.producer().equals(overdue.producer())) {
+                LOG.info("Aborted the transaction of {}, which took longer than its timeout", id);
+            }
+        });
     }
 
     private void expireIds() {
         turns.after(settings.expiryIntervalMs(), this::expireIds);
         long nowMs = turns.nowMs();
-        TransactionRequest.Expire expiry = new TransactionRequest.Expire(settings.idExpirationMs());
-        for (String id : idsWhose(state -> expiry.isDue(state, nowMs))) {
-            request(id, expiry, done -> LOG.debug("Expiry of transactional id {}: {}", id, done.error()));
-        }
+        idsThat(id -> id.isUnusedFor(settings.idExpirationMs(), nowMs))
+                .forEach((id, unused) -> request(
+                        id,
+                        new TransactionRequest.Expire(unused),
+                        done -> LOG.debug("Expiry of transactional id {}: {}", id, done.error())));
     }
 
-    private List<String> idsWhose(Predicate<TransactionMetadata> condition) {
-        List<String> names = new ArrayList<>();
+    private Map<String, TransactionMetadata> idsThat(Predicate<TransactionalId> condition) {
+        Map<String, TransactionMetadata> states = new LinkedHashMap<>();
         for (StatePartition partition : led.values()) {
             if (partition.isServing()) {
                 partition.ids().stream()
-                        .filter(id -> id.current().filter(condition).isPresent())
-                        .forEach(id -> names.add(id.name()));
+                        .filter(condition)
+                        .forEach(id -> id.current().ifPresent(state -> states.put(id.name(), state)));
             }
         }
-        return names;
+        return states;
     }
 
     /** The writes stay: they may still be replicated, and until that is clear nothing else is decided for their ids. */

@@ -11,7 +11,7 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 @FunctionalInterface
 interface MarkerLink {
     /**
-     * Sends WriteTxnMarkers.
+     * Sends WriteTxnMarkers. Cancelling the returned future withdraws the request, unless the broker is handling it already.
      *
      * @return the error of each partition, by producer id. It fails when there is no answer; the markers may have been
      *     written then

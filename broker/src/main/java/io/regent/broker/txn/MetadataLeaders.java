@@ -1,21 +1,29 @@
 package io.regent.broker.txn;
 
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** Leaders as the controller announced them. Any thread may call it. */
 final class MetadataLeaders implements PartitionLeaders {
-    private final TransactionCoordinator.Environment environment;
+    private final MetadataCache metadata;
+    private final Function<String, CompletableFuture<Integer>> partitionsOf;
 
-    MetadataLeaders(TransactionCoordinator.Environment environment) {
-        this.environment = environment;
+    /** @param partitionsOf as in {@link TransactionCoordinator.Environment} */
+    MetadataLeaders(MetadataCache metadata, Function<String, CompletableFuture<Integer>> partitionsOf) {
+        this.metadata = metadata;
+        this.partitionsOf = partitionsOf;
     }
 
     @Override
     public OptionalInt leaderOf(TopicPartition partition) {
-        MetadataSnapshot now = environment.metadata().current();
+        MetadataSnapshot now = metadata.current();
         return now.partition(partition)
                 .filter(state -> state.hasLeader() && now.isAlive(state.leader()))
                 .map(state -> OptionalInt.of(state.leader()))
@@ -23,13 +31,18 @@ final class MetadataLeaders implements PartitionLeaders {
     }
 
     @Override
-    public CompletableFuture<Boolean> isDeleted(TopicPartition partition) {
-        if (environment.metadata().current().contains(partition)) {
-            return CompletableFuture.completedFuture(false);
+    public CompletableFuture<Set<TopicPartition>> deletedAmong(String topic, Set<TopicPartition> partitions) {
+        MetadataSnapshot now = metadata.current();
+        List<TopicPartition> unknown = partitions.stream()
+                .filter(partition -> !now.contains(partition))
+                .toList();
+        if (unknown.isEmpty()) {
+            return CompletableFuture.completedFuture(Set.of());
         }
-        return environment
-                .partitionsOf()
-                .apply(partition.topic())
-                .thenApply(count -> count.isEmpty() || count.getAsInt() <= partition.partition());
+        return partitionsOf
+                .apply(topic)
+                .thenApply(count -> unknown.stream()
+                        .filter(partition -> partition.partition() >= count)
+                        .collect(Collectors.toSet()));
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.broker.txn;
 
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 
@@ -10,8 +11,8 @@ interface PartitionLeaders {
     OptionalInt leaderOf(TopicPartition partition);
 
     /**
-     * Whether the partition does not exist any more. What this broker has not been told of may exist all the same, so
-     * this looks in ZooKeeper.
+     * Those of a topic's partitions that are deleted or being deleted, at some time after this call. A partition that is
+     * missing from this broker's metadata may still exist, so this reads ZooKeeper.
      */
-    CompletableFuture<Boolean> isDeleted(TopicPartition partition);
+    CompletableFuture<Set<TopicPartition>> deletedAmong(String topic, Set<TopicPartition> partitions);
 }

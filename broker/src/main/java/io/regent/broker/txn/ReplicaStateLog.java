@@ -116,7 +116,7 @@ final class ReplicaStateLog implements StateLog, AutoCloseable {
         try {
             String id = StateRecords.id(entry.key());
             if (entry.hasValue()) {
-                ids.put(id, StateRecords.value(entry.value()));
+                ids.put(id, StateRecords.value(entry.value(), entry.headers()));
             } else {
                 ids.remove(id);
             }

@@ -61,8 +61,9 @@ final class StatePartition {
         leaderEpoch = Math.max(leaderEpoch, epoch);
     }
 
-    void loaded(StateLog.Loaded loaded) {
-        loaded.ids().forEach((name, state) -> ids.put(name, new TransactionalId(name, Optional.of(state))));
+    void loaded(StateLog.Loaded loaded, long wallClockMs, long monotonicMs) {
+        loaded.ids()
+                .forEach((name, state) -> ids.put(name, TransactionalId.loaded(name, state, wallClockMs, monotonicMs)));
         loadedEnd = OptionalLong.of(loaded.endOffset());
     }
 
@@ -74,6 +75,14 @@ final class StatePartition {
         return !serving
                 && loadedEnd.isPresent()
                 && log.replicatedOffset(number, electedInEpoch).orElse(-1) >= loadedEnd.getAsLong();
+    }
+
+    /**
+     * Whether the replica has been the leader ever since the election. It learns of a change before the coordinator
+     * does, and another broker may have changed the ids by then.
+     */
+    boolean isStillLed(StateLog log) {
+        return log.replicatedOffset(number, electedInEpoch).isPresent();
     }
 
     void serve() {
@@ -102,7 +111,7 @@ final class StatePartition {
     }
 
     TransactionalId findOrAdd(String name) {
-        return ids.computeIfAbsent(name, added -> new TransactionalId(added, Optional.empty()));
+        return ids.computeIfAbsent(name, TransactionalId::new);
     }
 
     void removeIfUnknown(TransactionalId id) {
@@ -113,6 +122,10 @@ final class StatePartition {
 
     void decide(Write write) {
         decided.add(write);
+    }
+
+    boolean hasDecided() {
+        return !decided.isEmpty();
     }
 
     /** Takes writes that fit into one batch; none when nothing is left to be appended. */

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.SimpleRecord;
@@ -26,6 +28,14 @@ final class StateRecords {
     /** Every Kafka broker since 0.11 reads it. */
     private static final short VALUE_VERSION = 0;
 
+    /**
+     * The header with {@link TransactionMetadata#previous}, for which Kafka's value has no field. With it the next
+     * coordinator recognizes a retry of InitProducerId, and does not fence the producer. Kafka ignores headers.
+     */
+    private static final String PREVIOUS_PRODUCER = "regent.previous.producer";
+
+    private static final int PRODUCER_BYTES = Long.BYTES + Short.BYTES;
+
     private StateRecords() {}
 
     /** @param value empty for a tombstone */
@@ -35,7 +45,26 @@ final class StateRecords {
                 nowMs,
                 key,
                 value.map(now -> MessageUtil.toVersionPrefixedBytes(VALUE_VERSION, valueOf(now)))
-                        .orElse(null));
+                        .orElse(null),
+                value.map(TransactionMetadata::previous).filter(ProducerIdAndEpoch::isValid).stream()
+                        .map(StateRecords::header)
+                        .toArray(Header[]::new));
+    }
+
+    private static Header header(ProducerIdAndEpoch previous) {
+        ByteBuffer value =
+                ByteBuffer.allocate(PRODUCER_BYTES).putLong(previous.producerId).putShort(previous.epoch);
+        return new RecordHeader(PREVIOUS_PRODUCER, value.array());
+    }
+
+    private static ProducerIdAndEpoch previous(Header[] headers) {
+        for (Header header : headers) {
+            if (header.key().equals(PREVIOUS_PRODUCER)) {
+                ByteBuffer value = ByteBuffer.wrap(header.value());
+                return new ProducerIdAndEpoch(value.getLong(), value.getShort());
+            }
+        }
+        return ProducerIdAndEpoch.NONE;
     }
 
     private static TransactionLogValue valueOf(TransactionMetadata now) {
@@ -73,13 +102,13 @@ final class StateRecords {
     }
 
     /** The value of a record that is no tombstone. @throws RuntimeException as {@link #id} */
-    static TransactionMetadata value(ByteBuffer value) {
+    static TransactionMetadata value(ByteBuffer value, Header[] headers) {
         short version = value.getShort();
         requireKnown("value", version, TransactionLogValue.HIGHEST_SUPPORTED_VERSION);
         TransactionLogValue read = new TransactionLogValue(new ByteBufferAccessor(value), version);
         return new TransactionMetadata(
                 new ProducerIdAndEpoch(read.producerId(), read.producerEpoch()),
-                ProducerIdAndEpoch.NONE,
+                previous(headers),
                 read.transactionTimeoutMs(),
                 TransactionState.of(read.transactionStatus())
                         .orElseThrow(

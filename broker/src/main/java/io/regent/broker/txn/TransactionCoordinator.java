@@ -24,6 +24,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
@@ -53,7 +54,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
      *
      * @param partitionCount of {@code __transaction_state}, now or when it is created
      * @param producerIds gives ids that nobody had
-     * @param partitionsOf how many partitions a topic has in ZooKeeper; empty if there is no such topic
+     * @param partitionsOf how many partitions a topic has in ZooKeeper; 0 if it is deleted or being deleted
      */
     public record Environment(
             int brokerId,
@@ -63,11 +64,12 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
             MetadataCache metadata,
             GroupRequests groups,
             ProducerIds producerIds,
-            Function<String, CompletableFuture<OptionalInt>> partitionsOf) {}
+            Function<String, CompletableFuture<Integer>> partitionsOf) {}
 
     private final Environment environment;
     private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
     private final AtomicBoolean progressNoted = new AtomicBoolean();
+    private final AtomicBoolean metadataNoted = new AtomicBoolean();
     private final PartitionListener progress = new Progress();
     private final ReplicaStateLog log;
     private final MarkerWriter markers;
@@ -91,8 +93,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
         this.markerLink = new BrokerLink(
                 "broker-" + environment.brokerId() + "-transaction-markers",
                 environment.interBrokerListener(),
-                requestTimeoutMs,
-                Time.SYSTEM);
+                requestTimeoutMs);
         this.coordinator = new Coordinator(
                 new Coordinator.Settings(
                         environment.partitionCount(),
@@ -106,10 +107,11 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
                                         .TRANSACTIONS_REMOVE_EXPIRED_TRANSACTIONAL_ID_CLEANUP_INTERVAL_MS_CONFIG)),
                 new Coordinator.Surroundings(
                         log,
-                        new MetadataLeaders(environment),
+                        new MetadataLeaders(environment.metadata(), environment.partitionsOf()),
                         this::sendMarkers,
                         environment.producerIds()::next,
                         Time.SYSTEM::milliseconds,
+                        MonotonicTime.INSTANCE::milliseconds,
                         inbox::add));
         this.metrics = new TransactionMetrics(coordinator);
         this.requests = new TransactionRequests(
@@ -121,10 +123,20 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
 
     /** Starts to coordinate. Partitions that are led already are not looked for. */
     public void start() {
-        markerLink.start();
+
         verifier.start();
         thread.start();
-        environment.metadata().addListener((now, deleted) -> inbox.add(coordinator::metadataChanged));
+        environment.metadata().addListener((now, deleted) -> metadataChanged());
+    }
+
+    /** One task stands for all updates until it runs, so that they do not pile up while the owning thread is stalled. */
+    private void metadataChanged() {
+        if (metadataNoted.compareAndSet(false, true)) {
+            inbox.add(() -> {
+                metadataNoted.set(false);
+                coordinator.metadataChanged();
+            });
+        }
     }
 
     public TransactionRequests requests() {
@@ -199,9 +211,16 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
             return markers.write(entries);
         }
         Optional<Node> node = environment.metadata().current().node(broker, environment.interBrokerListener());
-        return node.map(to -> markerLink.send(to, new WriteTxnMarkersRequest.Builder(MARKERS_VERSION, entries)))
-                .orElseGet(() -> CompletableFuture.failedFuture(new IOException("Broker " + broker + " is not alive")))
-                .thenApply(answer -> ((WriteTxnMarkersResponse) answer).errorsByProducerId());
+        if (node.isEmpty()) {
+            return CompletableFuture.failedFuture(new IOException("Broker " + broker + " is not alive"));
+        }
+        CompletableFuture<AbstractResponse> response =
+                markerLink.send(node.get(), new WriteTxnMarkersRequest.Builder(MARKERS_VERSION, entries));
+        CompletableFuture<Map<Long, Map<TopicPartition, Errors>>> errors =
+                response.thenApply(body -> ((WriteTxnMarkersResponse) body).errorsByProducerId());
+        // A dependent future does not pass its cancellation on by itself.
+        var unused = errors.whenComplete((all, failure) -> response.cancel(false));
+        return errors;
     }
 
     private void run() {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
  * A transactional id as {@code __transaction_state} has it, and the states that may follow. Immutable.
  *
  * @param producer the only one that may write now
- * @param previous had the id before it asked for a new epoch, and may ask again if it got no answer; not in the log
+ * @param previous had the id before it asked for a new epoch, and may ask again if it got no response
  * @param timeoutMs after how long an open transaction is aborted
  * @param partitions in the open transaction, or still without its marker
  * @param updatedMs when this was decided

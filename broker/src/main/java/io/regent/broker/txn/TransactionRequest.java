@@ -144,15 +144,15 @@ sealed interface TransactionRequest {
         }
     }
 
-    /** Aborts the transaction if it has been open for longer than its timeout. */
-    record AbortOverdue() implements TransactionRequest {
-        static boolean isOverdue(TransactionMetadata now, long nowMs) {
-            return now.state() == TransactionState.ONGOING && now.startedMs() + now.timeoutMs() < nowMs;
-        }
-
+    /**
+     * Aborts a transaction that has been open for longer than its timeout.
+     *
+     * @param overdue the state in which it was found so: a write that was under way may have ended it since
+     */
+    record AbortOverdue(TransactionMetadata overdue) implements TransactionRequest {
         @Override
         public Decision decide(Optional<TransactionMetadata> known, long nowMs) {
-            return known.filter(now -> isOverdue(now, nowMs))
+            return known.filter(overdue::equals)
                     .<Decision>map(now -> new Decision.Write(Optional.of(now.fenced(nowMs))))
                     .orElseGet(() -> new Decision.Answer(Errors.NONE));
         }
@@ -172,17 +172,15 @@ sealed interface TransactionRequest {
         }
     }
 
-    /** Deletes the id if nobody has used it for so long. */
-    record Expire(long unusedMs) implements TransactionRequest {
-        boolean isDue(TransactionMetadata now, long nowMs) {
-            boolean isIdle =
-                    now.state() != TransactionState.ONGOING && !now.state().isPrepared();
-            return isIdle && now.updatedMs() <= nowMs - unusedMs;
-        }
-
+    /**
+     * Deletes an id that nobody has used for long.
+     *
+     * @param unused the state in which it was found so: a write that was under way may have changed it since
+     */
+    record Expire(TransactionMetadata unused) implements TransactionRequest {
         @Override
         public Decision decide(Optional<TransactionMetadata> known, long nowMs) {
-            return known.filter(now -> isDue(now, nowMs)).isPresent()
+            return known.filter(unused::equals).isPresent()
                     ? new Decision.Write(Optional.empty())
                     : new Decision.Answer(Errors.NONE);
         }

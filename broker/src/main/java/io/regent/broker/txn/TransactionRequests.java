@@ -1,6 +1,7 @@
 package io.regent.broker.txn;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -189,11 +190,11 @@ public final class TransactionRequests {
                 list.unknownStateFilters().add(name);
             }
         }
+        Set<Long> producerIds = new HashSet<>(request.producerIdFilters());
+        Set<String> states = new HashSet<>(request.stateFilters());
         all.forEach((id, now) -> {
-            boolean matches = (request.producerIdFilters().isEmpty()
-                            || request.producerIdFilters().contains(now.producer().producerId))
-                    && (request.stateFilters().isEmpty()
-                            || request.stateFilters().contains(now.state().kafkaName()))
+            boolean matches = (producerIds.isEmpty() || producerIds.contains(now.producer().producerId))
+                    && (states.isEmpty() || states.contains(now.state().kafkaName()))
                     && (request.durationFilter() < 0 || nowMs - now.startedMs() > request.durationFilter());
             if (matches) {
                 list.transactionStates()

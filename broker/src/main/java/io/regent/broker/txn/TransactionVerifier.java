@@ -17,7 +17,6 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
@@ -29,10 +28,14 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 public final class TransactionVerifier implements AutoCloseable {
 
     /**
-     * What came of a verification.
+     * The outcome of a verification.
+     *
+     * <p>It may be outdated when the records are appended: this broker has become the partition's leader meanwhile, the
+     * log was truncated or replaced, or a marker has arrived. The log then refuses the records with INVALID_TXN_STATE.
+     * Callers replace that with an error that clients retry, since only the coordinator knows the transaction's state.
      *
      * @param refused the partitions whose records must not be appended
-     * @param guards to append with, by partition; the others need none
+     * @param guards to append with, by partition. The others have the transaction open, or are not led by this broker
      */
     public record Verified(Map<TopicPartition, Errors> refused, Map<TopicPartition, VerificationGuard> guards) {
         static final Verified NOTHING_TO_VERIFY = new Verified(Map.of(), Map.of());
@@ -54,13 +57,12 @@ public final class TransactionVerifier implements AutoCloseable {
         this.partitions = environment.replicas().partitions();
         this.metadata = environment.metadata();
         this.coordinated = coordinated;
-        this.link = new BrokerLink(
-                "broker-" + brokerId + "-transaction-verification", interBrokerListener, timeoutMs, Time.SYSTEM);
+        this.link = new BrokerLink("broker-" + brokerId + "-transaction-verification", interBrokerListener, timeoutMs);
         this.others = new VerificationLink(link::send);
     }
 
     void start() {
-        link.start();
+        metadata.addListener((now, deleted) -> others.refuseMoved(this::coordinatorOf));
     }
 
     /**
@@ -74,9 +76,7 @@ public final class TransactionVerifier implements AutoCloseable {
         Map<TopicPartition, VerificationGuard> guards = new HashMap<>();
         firstSequences.forEach((partition, sequence) -> partitions
                 .find(partition)
-                .flatMap(Partition::leaderLog)
-                .map(log -> log.producers().startVerification(producer.producerId, sequence, producer.epoch))
-                .filter(guard -> !guard.equals(VerificationGuard.SENTINEL))
+                .flatMap(replica -> startVerification(replica, producer, sequence))
                 .ifPresent(guard -> guards.put(partition, guard)));
         if (guards.isEmpty()) {
             return CompletableFuture.completedFuture(Verified.NOTHING_TO_VERIFY);
@@ -88,12 +88,23 @@ public final class TransactionVerifier implements AutoCloseable {
         });
     }
 
+    /**
+     * A follower's log notes the sequence number too: if this broker is elected between two batches of a producer, the
+     * second must not be appended before the first is retried.
+     *
+     * @return empty if the coordinator need not be asked
+     */
+    private static Optional<VerificationGuard> startVerification(
+            Partition replica, ProducerIdAndEpoch producer, int sequence) {
+        return replica.log()
+                .map(log -> log.producers().startVerification(producer.producerId, sequence, producer.epoch))
+                .filter(guard -> replica.isLeader() && !guard.equals(VerificationGuard.SENTINEL));
+    }
+
     private CompletableFuture<Map<TopicPartition, Errors>> ask(
             String transactionalId, ProducerIdAndEpoch producer, Set<TopicPartition> unknown) {
         MetadataSnapshot now = metadata.current();
-        TopicPartition coordinatedBy =
-                new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, coordinated.partitionFor(transactionalId));
-        int leader = now.partition(coordinatedBy).map(PartitionMetadata::leader).orElse(-1);
+        int leader = coordinatorId(now, transactionalId);
         if (leader == brokerId) {
             return coordinated.verify(transactionalId, producer, unknown);
         }
@@ -102,7 +113,25 @@ public final class TransactionVerifier implements AutoCloseable {
             return CompletableFuture.completedFuture(unknown.stream()
                     .collect(Collectors.toMap(partition -> partition, partition -> Errors.COORDINATOR_NOT_AVAILABLE)));
         }
-        return others.ask(coordinator.get(), transactionalId, producer, unknown);
+        CompletableFuture<Map<TopicPartition, Errors>> errors =
+                others.ask(coordinator.get(), transactionalId, producer, unknown);
+        if (!coordinatorOf(transactionalId).equals(coordinator)) {
+            // The listener may have run before this verification was queued.
+            others.refuseMoved(this::coordinatorOf);
+        }
+        return errors;
+    }
+
+    private Optional<Node> coordinatorOf(String transactionalId) {
+        MetadataSnapshot now = metadata.current();
+        return now.node(coordinatorId(now, transactionalId), interBrokerListener);
+    }
+
+    /** -1 if no broker is known to coordinate the id. */
+    private int coordinatorId(MetadataSnapshot now, String transactionalId) {
+        TopicPartition coordinatedBy =
+                new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, coordinated.partitionFor(transactionalId));
+        return now.partition(coordinatedBy).map(PartitionMetadata::leader).orElse(-1);
     }
 
     @Override

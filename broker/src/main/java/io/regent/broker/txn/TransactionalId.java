@@ -7,16 +7,32 @@ import java.util.Optional;
 /**
  * One transactional id on its coordinator: what is replicated of it, whether something is being written, and who waits
  * for that. Confined to the coordinator's thread.
+ *
+ * <p>Its ages are measured on the monotonic clock. The timestamps of its state are wall-clock time, and count only at a load.
  */
 final class TransactionalId {
     private final String name;
-    private Optional<TransactionMetadata> current;
+    private Optional<TransactionMetadata> current = Optional.empty();
     private boolean beingWritten;
     private List<Attempt> waiting = new ArrayList<>(0);
 
-    TransactionalId(String name, Optional<TransactionMetadata> current) {
+    /** When the open transaction began, on the monotonic clock. */
+    private long startedAtMs;
+    /** When the state last changed, on the monotonic clock. */
+    private long updatedAtMs;
+
+    /** An id that has no state yet. */
+    TransactionalId(String name) {
         this.name = name;
-        this.current = current;
+    }
+
+    /** An id from the log. A timestamp in the future, from a clock that was ahead, counts as now. */
+    static TransactionalId loaded(String name, TransactionMetadata state, long wallClockMs, long monotonicMs) {
+        TransactionalId id = new TransactionalId(name);
+        id.current = Optional.of(state);
+        id.startedAtMs = monotonicMs - Math.max(0, wallClockMs - state.startedMs());
+        id.updatedAtMs = monotonicMs - Math.max(0, wallClockMs - state.updatedMs());
+        return id;
     }
 
     String name() {
@@ -39,9 +55,36 @@ final class TransactionalId {
         beingWritten = true;
     }
 
-    void endWrite(Optional<TransactionMetadata> outcome) {
+    /** The write is replicated. */
+    void endWrite(Optional<TransactionMetadata> outcome, long monotonicMs) {
+        if (!isOngoing()) {
+            startedAtMs = monotonicMs;
+        }
+        updatedAtMs = monotonicMs;
         beingWritten = false;
         current = outcome;
+    }
+
+    /** The log refused the write. */
+    void cancelWrite() {
+        beingWritten = false;
+    }
+
+    boolean isOngoing() {
+        return current.filter(state -> state.state() == TransactionState.ONGOING)
+                .isPresent();
+    }
+
+    /** Whether a transaction has been open for longer than its timeout. */
+    boolean isOverdue(long monotonicMs) {
+        return isOngoing() && monotonicMs - startedAtMs > current.orElseThrow().timeoutMs();
+    }
+
+    /** Whether it has had no transaction, and no other change, for so long. */
+    boolean isUnusedFor(long durationMs, long monotonicMs) {
+        return !isOngoing()
+                && current.filter(state -> !state.state().isPrepared()).isPresent()
+                && monotonicMs - updatedAtMs >= durationMs;
     }
 
     void await(Attempt attempt) {

@@ -21,7 +21,10 @@ final class Turns {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private long scheduled;
 
-    /** @param thread runs a task in the coordinator's thread */
+    /**
+     * @param nowMs a clock that does not jump
+     * @param thread runs a task in the coordinator's thread
+     */
     Turns(LongSupplier nowMs, Executor thread) {
         this.nowMs = nowMs;
         this.thread = thread;

@@ -6,8 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -33,6 +36,12 @@ import org.slf4j.LoggerFactory;
 final class VerificationLink {
     private static final Logger LOG = LoggerFactory.getLogger(VerificationLink.class);
 
+    /**
+     * Per coordinator. A client's connection has one verification at a time, so only a coordinator that hangs while
+     * clients reconnect reaches it. Further verifications get an error that clients retry.
+     */
+    static final int MAX_WAITING = 10_000;
+
     private record Question(
             String transactionalId,
             ProducerIdAndEpoch producer,
@@ -44,15 +53,22 @@ final class VerificationLink {
         }
     }
 
-    /** Sends a request to another broker; the future fails when there is no answer. */
+    /** The request in flight to a coordinator, and what waits for the next one. Guarded by {@code backlogs}. */
+    private static final class Backlog {
+        final List<Question> waiting = new ArrayList<>();
+        List<Question> sent = List.of();
+        CompletableFuture<AbstractResponse> response = CompletableFuture.completedFuture(null);
+    }
+
+    /** Sends a request to another broker, as {@link BrokerLink#send}. */
     @FunctionalInterface
     interface Sender {
         CompletableFuture<AbstractResponse> send(Node to, AddPartitionsToTxnRequest.Builder request);
     }
 
     private final Sender link;
-    /** By coordinator, while it has a request: what waits for the next one. */
-    private final Map<Node, List<Question>> waiting = new HashMap<>();
+    /** By coordinator, while it has a request in flight. */
+    private final Map<Node, Backlog> backlogs = new HashMap<>();
 
     VerificationLink(Sender link) {
         this.link = link;
@@ -62,50 +78,80 @@ final class VerificationLink {
     CompletableFuture<Map<TopicPartition, Errors>> ask(
             Node coordinator, String transactionalId, ProducerIdAndEpoch producer, Set<TopicPartition> partitions) {
         Question question = new Question(transactionalId, producer, partitions, new CompletableFuture<>());
-        synchronized (waiting) {
-            List<Question> queue = waiting.get(coordinator);
-            if (queue != null) {
-                queue.add(question);
+        synchronized (backlogs) {
+            Backlog backlog = backlogs.computeIfAbsent(coordinator, idle -> new Backlog());
+            if (backlog.waiting.size() >= MAX_WAITING) {
+                question.answerAll(Errors.COORDINATOR_NOT_AVAILABLE);
                 return question.answer;
             }
-            waiting.put(coordinator, new ArrayList<>());
+            backlog.waiting.add(question);
+            if (!backlog.sent.isEmpty()) {
+                return question.answer;
+            }
+            backlog.sent = takeRequest(backlog.waiting);
         }
-        send(coordinator, List.of(question));
+        send(coordinator);
         return question.answer;
     }
 
-    private void send(Node coordinator, List<Question> questions) {
-        Map<String, Question> first = new LinkedHashMap<>();
-        List<Question> sent = new ArrayList<>();
-        List<Question> later = new ArrayList<>();
-        for (Question question : questions) {
-            // A request has one producer for each id. Another one is an earlier or a later owner of the id.
-            boolean fits = first.computeIfAbsent(question.transactionalId, id -> question)
-                    .producer
-                    .equals(question.producer);
-            (fits ? sent : later).add(question);
+    /**
+     * Ends the verifications of ids whose coordinator has moved with NOT_COORDINATOR, since the former one may hang. A
+     * request that nobody waits for any more is cancelled.
+     */
+    void refuseMoved(Function<String, Optional<Node>> coordinatorOf) {
+        List<Question> moved = new ArrayList<>();
+        List<CompletableFuture<AbstractResponse>> obsolete = new ArrayList<>();
+        synchronized (backlogs) {
+            backlogs.forEach((asked, backlog) -> {
+                Predicate<Question> hasMoved = question ->
+                        !coordinatorOf.apply(question.transactionalId).equals(Optional.of(asked));
+                backlog.waiting.removeIf(question -> hasMoved.test(question) && moved.add(question));
+                backlog.sent.stream().filter(hasMoved).forEach(moved::add);
+                if (backlog.sent.stream().allMatch(hasMoved)) {
+                    obsolete.add(backlog.response);
+                }
+            });
         }
-        if (!later.isEmpty()) {
-            synchronized (waiting) {
-                waiting.get(coordinator).addAll(0, later);
-            }
+        moved.forEach(question -> question.answerAll(Errors.NOT_COORDINATOR));
+        obsolete.forEach(response -> response.cancel(false));
+    }
+
+    /** A request has one producer for each id. Another one, an earlier or a later owner of the id, keeps waiting. */
+    private static List<Question> takeRequest(List<Question> waiting) {
+        Map<String, ProducerIdAndEpoch> producers = new HashMap<>();
+        List<Question> taken = new ArrayList<>();
+        waiting.removeIf(question -> producers
+                        .computeIfAbsent(question.transactionalId, id -> question.producer)
+                        .equals(question.producer)
+                && taken.add(question));
+        return taken;
+    }
+
+    private void send(Node coordinator) {
+        List<Question> sent;
+        CompletableFuture<AbstractResponse> pending;
+        synchronized (backlogs) {
+            Backlog backlog = backlogs.get(coordinator);
+            sent = backlog.sent;
+            pending = link.send(coordinator, request(sent));
+            backlog.response = pending;
         }
-        var unused = link.send(coordinator, request(sent)).whenComplete((response, failure) -> {
-            sent.forEach(question -> answer(question, (AddPartitionsToTxnResponse) response, failure));
+        var unused = pending.whenComplete((response, failure) -> {
+            answer(sent, (AddPartitionsToTxnResponse) response, failure);
             sendNext(coordinator);
         });
     }
 
     private void sendNext(Node coordinator) {
-        List<Question> next;
-        synchronized (waiting) {
-            next = waiting.remove(coordinator);
-            if (next.isEmpty()) {
+        synchronized (backlogs) {
+            Backlog backlog = backlogs.get(coordinator);
+            backlog.sent = takeRequest(backlog.waiting);
+            if (backlog.sent.isEmpty()) {
+                backlogs.remove(coordinator);
                 return;
             }
-            waiting.put(coordinator, new ArrayList<>());
         }
-        send(coordinator, next);
+        send(coordinator);
     }
 
     private static AddPartitionsToTxnRequest.Builder request(List<Question> questions) {
@@ -140,21 +186,26 @@ final class VerificationLink {
         return topics;
     }
 
-    private static void answer(Question question, AddPartitionsToTxnResponse response, Throwable failure) {
+    private static void answer(List<Question> sent, AddPartitionsToTxnResponse response, Throwable failure) {
         if (failure instanceof UnsupportedVersionException) {
-            LOG.debug("The coordinator of {} is too old to verify its transaction", question.transactionalId);
-            question.answerAll(Errors.NONE);
+            LOG.debug("A coordinator is too old to verify {} transactions; their records are accepted", sent.size());
+            sent.forEach(question -> question.answerAll(Errors.NONE));
         } else if (failure != null) {
-            LOG.debug("The transaction of {} could not be verified", question.transactionalId, failure);
-            question.answerAll(Errors.NETWORK_EXCEPTION);
+            LOG.debug("{} transactions could not be verified; their producers retry", sent.size(), failure);
+            sent.forEach(question -> question.answerAll(Errors.NETWORK_EXCEPTION));
         } else if (response.data().errorCode() != Errors.NONE.code()) {
-            question.answerAll(Errors.forCode(response.data().errorCode()));
+            sent.forEach(question ->
+                    question.answerAll(Errors.forCode(response.data().errorCode())));
         } else {
-            Map<TopicPartition, Errors> all = response.errors().getOrDefault(question.transactionalId, Map.of());
-            question.answer.complete(question.partitions.stream()
-                    .collect(Collectors.toMap(
-                            partition -> partition,
-                            partition -> all.getOrDefault(partition, Errors.NETWORK_EXCEPTION))));
+            // Called once, since it converts the whole response.
+            Map<String, Map<TopicPartition, Errors>> byId = response.errors();
+            for (Question question : sent) {
+                Map<TopicPartition, Errors> errors = byId.getOrDefault(question.transactionalId, Map.of());
+                question.answer.complete(question.partitions.stream()
+                        .collect(Collectors.toMap(
+                                partition -> partition,
+                                partition -> errors.getOrDefault(partition, Errors.NETWORK_EXCEPTION))));
+            }
         }
     }
 }

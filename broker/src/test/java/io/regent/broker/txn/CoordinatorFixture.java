@@ -13,6 +13,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -46,6 +47,17 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     final Map<String, TransactionMetadata> stored = new LinkedHashMap<>();
 
     final Deque<CompletableFuture<Loaded>> loads = new ArrayDeque<>();
+    /** The topics that were read from ZooKeeper. */
+    final List<String> lookUps = new ArrayList<>();
+    /** A read of ZooKeeper returns when this is done. */
+    CompletableFuture<Void> zooKeeper = CompletableFuture.completedFuture(null);
+    /** A new producer id is returned when this is done. */
+    CompletableFuture<Void> producerIdBlock = CompletableFuture.completedFuture(null);
+
+    long wallClockMs = 1_700_000_000_000L;
+    /** How often a partition's leader was looked up. */
+    long leaderQueries;
+
     Optional<Errors> refusal = Optional.empty();
     int maxBatchBytes = 10_000;
     long endOffset;
@@ -53,7 +65,9 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final Coordinator coordinator;
     private long highWatermark;
+    /** Since which epoch the replica has led without interruption; -1 while it follows. */
     private int leaderEpoch = -1;
+
     private long nowMs = 1_000_000;
     private long producerIds = 100;
 
@@ -68,7 +82,8 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
                             sent.add(request);
                             return request.answer();
                         },
-                        () -> CompletableFuture.completedFuture(producerIds++),
+                        () -> producerIdBlock.thenApply(reserved -> producerIds++),
+                        () -> wallClockMs,
                         () -> nowMs,
                         tasks::add));
     }
@@ -87,7 +102,13 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
         turn();
     }
 
+    /** The replica follows, or leads again since this epoch; the coordinator has not been notified yet. */
+    void replicaChanges(OptionalInt leadsSince) {
+        leaderEpoch = leadsSince.orElse(-1);
+    }
+
     void resign(int epoch) {
+        leaderEpoch = -1;
         coordinator.resigned(0, OptionalInt.of(epoch));
         turn();
     }
@@ -97,10 +118,20 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
         turn();
     }
 
-    /** Sends a request. The returned future has the outcome when it is answered. */
-    CompletableFuture<Attempt.Outcome> request(String id, TransactionRequest request) {
+    /** Sends a request; the turn has not ended yet. */
+    CompletableFuture<Attempt.Outcome> receive(String id, TransactionRequest request) {
         CompletableFuture<Attempt.Outcome> answer = new CompletableFuture<>();
         coordinator.request(id, request, answer::complete);
+        return answer;
+    }
+
+    int unwrittenMarkers() {
+        return coordinator.unwrittenMarkers();
+    }
+
+    /** Sends a request. The returned future has the outcome when it is answered. */
+    CompletableFuture<Attempt.Outcome> request(String id, TransactionRequest request) {
+        CompletableFuture<Attempt.Outcome> answer = receive(id, request);
         turn();
         return answer;
     }
@@ -162,6 +193,7 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
 
     void pass(long ms) {
         nowMs += ms;
+        wallClockMs += ms;
         turn();
     }
 
@@ -180,7 +212,10 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
         }
         List<String> ids = new ArrayList<>();
         for (Record entry : records.records()) {
-            ids.add(StateRecords.id(entry.key()));
+            String id = StateRecords.id(entry.key());
+            ids.add(id);
+            stored.compute(
+                    id, (same, old) -> entry.hasValue() ? StateRecords.value(entry.value(), entry.headers()) : null);
         }
         batches.add(ids);
         endOffset += ids.size();
@@ -194,7 +229,9 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
 
     @Override
     public OptionalLong replicatedOffset(int partition, int sinceLeaderEpoch) {
-        return OptionalLong.of(highWatermark);
+        return leaderEpoch >= 0 && leaderEpoch <= sinceLeaderEpoch
+                ? OptionalLong.of(highWatermark)
+                : OptionalLong.empty();
     }
 
     @Override
@@ -205,11 +242,15 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
 
     @Override
     public OptionalInt leaderOf(TopicPartition partition) {
+        leaderQueries++;
         return leaders.containsKey(partition) ? OptionalInt.of(leaders.get(partition)) : OptionalInt.empty();
     }
 
     @Override
-    public CompletableFuture<Boolean> isDeleted(TopicPartition partition) {
-        return CompletableFuture.completedFuture(deleted.contains(partition));
+    public CompletableFuture<Set<TopicPartition>> deletedAmong(String topic, Set<TopicPartition> partitions) {
+        lookUps.add(topic);
+        Set<TopicPartition> found =
+                partitions.stream().filter(deleted::contains).collect(Collectors.toSet());
+        return zooKeeper.thenApply(returned -> found);
     }
 }

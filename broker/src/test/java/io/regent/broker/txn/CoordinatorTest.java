@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -14,6 +16,8 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the coordinator reads, writes and answers. What it decides is in {@link TransactionRequestTest}. */
 class CoordinatorTest {
@@ -225,6 +229,80 @@ class CoordinatorTest {
 
         assertThat(elected.find("transfer").metadata().orElseThrow().state())
                 .isEqualTo(TransactionState.COMPLETE_COMMIT);
+    }
+
+    /** Another coordinator may have added the partition: a verification would fail a healthy transaction. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCoordinatorWhoseReplicaHasFollowedNeitherReadsNorWritesItsOldState(boolean leadsAgain) {
+        ProducerIdAndEpoch producer = coordinator.begin("transfer", ORDERS);
+        coordinator.batches.clear();
+        CompletableFuture<Attempt.Outcome> decided =
+                coordinator.receive("transfer", new TransactionRequest.EndTransaction(producer, true));
+
+        coordinator.replicaChanges(leadsAgain ? OptionalInt.of(3) : OptionalInt.empty());
+
+        assertThat(coordinator.find("transfer").error()).isEqualTo(Errors.NOT_COORDINATOR);
+        assertThat(errorOf(coordinator.init("another"))).isEqualTo(Errors.NOT_COORDINATOR);
+        assertThat(errorOf(decided)).isEqualTo(Errors.NOT_COORDINATOR);
+        assertThat(coordinator.batches).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STAYS,   NONE",
+        "LOST,    NOT_COORDINATOR",
+        "LOADING, COORDINATOR_LOAD_IN_PROGRESS",
+        "LOADED,  NONE",
+    })
+    void theRoleMayChangeWhileABlockOfProducerIdsIsReserved(String role, Errors expected) {
+        coordinator.producerIdBlock = new CompletableFuture<>();
+        CompletableFuture<Attempt.Outcome> initialized = coordinator.init("transfer");
+        if (!role.equals("STAYS")) {
+            coordinator.resign(2);
+        }
+        if (role.startsWith("LOAD")) {
+            coordinator.elect(3);
+        }
+        if (role.equals("LOADED")) {
+            coordinator.finishLoad();
+        }
+
+        coordinator.producerIdBlock.complete(null);
+        coordinator.pass(0);
+        coordinator.replicate();
+
+        assertThat(errorOf(initialized)).isEqualTo(expected);
+    }
+
+    /** The controller moved, or did not respond. */
+    @ParameterizedTest
+    @EnumSource(names = {"NOT_CONTROLLER", "STALE_BROKER_EPOCH", "REQUEST_TIMED_OUT", "UNKNOWN_SERVER_ERROR"})
+    void aProducerRetriesWhenNoBlockOfProducerIdsCouldBeReserved(Errors ofController) {
+        CompletableFuture<ProducerIds.Block> block = new CompletableFuture<>();
+        coordinator.producerIdBlock = new ProducerIds(() -> block).next().thenAccept(id -> {});
+        CompletableFuture<Attempt.Outcome> initialized = coordinator.init("transfer");
+
+        block.completeExceptionally(ofController.exception());
+        coordinator.pass(0);
+
+        assertThat(errorOf(initialized)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
+    @Test
+    void theNextCoordinatorFencesAProducerThatAnotherOneHasReplaced() {
+        CompletableFuture<Attempt.Outcome> first = coordinator.init("transfer");
+        coordinator.replicate();
+        var unused = coordinator.init("transfer");
+        coordinator.replicate();
+        coordinator.resign(2);
+        coordinator.elect(3);
+        coordinator.finishLoad();
+
+        TransactionRequest late = new TransactionRequest.InitProducerId(
+                1, Optional.of(first.join().producer()), OptionalLong.empty());
+
+        assertThat(coordinator.serve("transfer", late).error()).isEqualTo(Errors.PRODUCER_FENCED);
     }
 
     private static Errors errorOf(CompletableFuture<Attempt.Outcome> answer) {

@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -51,6 +53,7 @@ final class SimBroker implements StateLog, PartitionLeaders {
                         this,
                         this::sendMarkers,
                         () -> CompletableFuture.completedFuture(world.nextProducerId()),
+                        world.events::nowMs,
                         world.events::nowMs,
                         task -> run(ignored -> task.run())));
         wake();
@@ -155,9 +158,10 @@ final class SimBroker implements StateLog, PartitionLeaders {
     }
 
     @Override
-    public CompletableFuture<Boolean> isDeleted(TopicPartition partition) {
-        return CompletableFuture.completedFuture(
-                world.fault == SimBreak.UNKNOWN_IS_DELETED || !world.hasPartition(partition));
+    public CompletableFuture<Set<TopicPartition>> deletedAmong(String topic, Set<TopicPartition> partitions) {
+        return CompletableFuture.completedFuture(partitions.stream()
+                .filter(partition -> world.fault == SimBreak.UNKNOWN_IS_DELETED || !world.hasPartition(partition))
+                .collect(Collectors.toSet()));
     }
 
     private CompletableFuture<Map<Long, Map<TopicPartition, Errors>>> sendMarkers(

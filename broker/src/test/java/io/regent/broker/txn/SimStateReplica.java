@@ -41,7 +41,11 @@ final class SimStateReplica {
         for (Record entry : records.records()) {
             String id = StateRecords.id(entry.key());
             log.add(new Entry(
-                    epoch, id, entry.hasValue() ? Optional.of(StateRecords.value(entry.value())) : Optional.empty()));
+                    epoch,
+                    id,
+                    entry.hasValue()
+                            ? Optional.of(StateRecords.value(entry.value(), entry.headers()))
+                            : Optional.empty()));
         }
     }
 

@@ -305,7 +305,7 @@ final class SimWorld {
             events.within(400, () -> carryOut(broker, markers));
         }
         events.within(10, () -> {
-            if (lost || !brokers.get(broker).isAlive()) {
+            if (lost || answer.isCancelled() || !brokers.get(broker).isAlive()) {
                 answer.completeExceptionally(new IOException("the connection broke"));
                 return;
             }

@@ -96,25 +96,31 @@ class TransactionRequestTest {
                 .isEqualTo(Short.MAX_VALUE);
     }
 
-    @Test
-    void onlyAnOpenTransactionCanBeOverdue() {
-        for (TransactionState state : TransactionState.values()) {
-            Decision decision =
-                    new TransactionRequest.AbortOverdue().decide(Optional.of(in(state)), NOW_MS + TIMEOUT_MS + 1);
-            assertThat(describe(decision))
-                    .isEqualTo(state == TransactionState.ONGOING ? "PREPARE_ABORT epoch 4" : "NONE");
-        }
-        assertThat(decide(new TransactionRequest.AbortOverdue(), Optional.of(in(TransactionState.ONGOING))))
-                .isEqualTo("NONE");
+    @ParameterizedTest
+    @EnumSource
+    void onlyAnOpenTransactionCanBeOverdue(TransactionState state) {
+        TransactionalId id = TransactionalId.loaded("transfer", in(state), NOW_MS, 0);
+
+        assertThat(id.isOverdue(TIMEOUT_MS)).isFalse();
+        assertThat(id.isOverdue(TIMEOUT_MS + 1)).isEqualTo(state == TransactionState.ONGOING);
     }
 
-    @Test
-    void onlyAnIdWithoutATransactionExpires() {
-        for (TransactionState state : TransactionState.values()) {
-            boolean expires = state != TransactionState.ONGOING && !state.isPrepared();
-            Decision decision = new TransactionRequest.Expire(1_000).decide(Optional.of(in(state)), NOW_MS + 1_000);
-            assertThat(describe(decision)).isEqualTo(expires ? "deleted" : "NONE");
-        }
+    @ParameterizedTest
+    @EnumSource
+    void onlyAnIdWithoutATransactionExpires(TransactionState state) {
+        TransactionalId id = TransactionalId.loaded("transfer", in(state), NOW_MS, 0);
+
+        assertThat(id.isUnusedFor(1_000, 999)).isFalse();
+        assertThat(id.isUnusedFor(1_000, 1_000)).isEqualTo(state != TransactionState.ONGOING && !state.isPrepared());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTimeoutOrAnExpiryAppliesOnlyToTheStateThatWasFound(TransactionState state) {
+        assertThat(decide(new TransactionRequest.AbortOverdue(in(TransactionState.ONGOING)), Optional.of(in(state))))
+                .isEqualTo(state == TransactionState.ONGOING ? "PREPARE_ABORT epoch 4" : "NONE");
+        assertThat(decide(new TransactionRequest.Expire(in(TransactionState.EMPTY)), Optional.of(in(state))))
+                .isEqualTo(state == TransactionState.EMPTY ? "deleted" : "NONE");
     }
 
     @ParameterizedTest
@@ -124,7 +130,7 @@ class TransactionRequestTest {
         var record = StateRecords.record("transfer", Optional.of(written), NOW_MS);
 
         assertThat(StateRecords.id(record.key())).isEqualTo("transfer");
-        assertThat(StateRecords.value(record.value())).isEqualTo(written);
+        assertThat(StateRecords.value(record.value(), record.headers())).isEqualTo(written);
     }
 
     private static TransactionRequest init(Optional<ProducerIdAndEpoch> expected) {

@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -96,6 +99,66 @@ class VerificationLinkTest {
         sent.get(1).answer(Errors.NONE);
 
         assertThat(next).isCompletedWithValue(Map.of(ORDERS, Errors.NONE));
+    }
+
+    @Test
+    void verificationsDoNotWaitForAFormerCoordinator() {
+        CompletableFuture<Map<TopicPartition, Errors>> inFlight = ask(PRODUCER, ORDERS);
+        CompletableFuture<Map<TopicPartition, Errors>> behind = ask(PRODUCER, STOCK);
+
+        link.refuseMoved(id -> Optional.of(COORDINATOR));
+        assertThat(inFlight).isNotDone();
+        link.refuseMoved(id -> Optional.empty());
+
+        assertThat(inFlight).isCompletedWithValue(Map.of(ORDERS, Errors.NOT_COORDINATOR));
+        assertThat(behind).isCompletedWithValue(Map.of(STOCK, Errors.NOT_COORDINATOR));
+        assertThat(sent).hasSize(1);
+        assertThat(sent.getFirst().answer()).isCancelled();
+    }
+
+    @Test
+    void anIdWhoseCoordinatorStaysIsVerifiedAfterAnotherHasMoved() {
+        var unused = ask(PRODUCER, ORDERS);
+        CompletableFuture<Map<TopicPartition, Errors>> stays = link.ask(COORDINATOR, "stays", PRODUCER, Set.of(STOCK));
+
+        link.refuseMoved(id -> Optional.of(COORDINATOR).filter(same -> id.equals("stays")));
+        sent.get(1).answer(Errors.NONE);
+
+        assertThat(stays).isCompletedWithValue(Map.of(STOCK, Errors.NONE));
+    }
+
+    @Test
+    void aResponseIsConvertedOnceHoweverManyTransactionsItHas() {
+        for (int number = 0; number < 100; number++) {
+            var unused = link.ask(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS));
+        }
+        sent.get(0).answer(Errors.NONE);
+        AtomicInteger conversions = new AtomicInteger();
+
+        sent.get(1).answer().complete(new AddPartitionsToTxnResponse(new AddPartitionsToTxnResponseData()) {
+            @Override
+            public Map<String, Map<TopicPartition, Errors>> errors() {
+                conversions.incrementAndGet();
+                return super.errors();
+            }
+        });
+
+        assertThat(conversions).hasValue(1);
+    }
+
+    @Test
+    void onlySoManyVerificationsWaitForACoordinatorThatHangs() {
+        var unused = ask(PRODUCER, ORDERS);
+        List<CompletableFuture<Map<TopicPartition, Errors>>> waiting = IntStream.range(0, VerificationLink.MAX_WAITING)
+                .mapToObj(number -> link.ask(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS)))
+                .toList();
+
+        assertThat(ask(PRODUCER, STOCK)).isCompletedWithValue(Map.of(STOCK, Errors.COORDINATOR_NOT_AVAILABLE));
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+
+        sent.get(0).answer(Errors.NONE);
+        sent.get(1).answer(Errors.NONE);
+        assertThat(waiting).allMatch(errors -> Map.of(ORDERS, Errors.NONE).equals(errors.getNow(null)));
     }
 
     private CompletableFuture<Map<TopicPartition, Errors>> ask(ProducerIdAndEpoch producer, TopicPartition partition) {

@@ -12,6 +12,7 @@ import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.PersistentZnodes;
 import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
@@ -167,10 +168,34 @@ public final class ClusterZnodes {
                 handle -> handle.read(TopicZnode.path(topic))
                         .thenApply(found -> found.isEmpty()
                                 ? OptionalInt.empty()
-                                : OptionalInt.of(decoded(() -> TopicZnode.decode(
-                                                topic, found.get().data()))
-                                        .assignments()
-                                        .length)));
+                                : OptionalInt.of(partitionCount(topic, found.get()))));
+    }
+
+    /**
+     * How many partitions of a topic remain: 0 if there is no such topic, or it is being deleted. The result reflects
+     * every change that was made before this call, also if this session's server lags.
+     *
+     * @param deletionEnabled {@code delete.topic.enable}; if false, the controller ignores a mark for deletion
+     */
+    public CompletableFuture<Integer> remainingPartitions(String topic, boolean deletionEnabled) {
+        List<String> paths = List.of(TopicZnode.path(topic), DeleteTopicsZnode.path(topic));
+        return RetriedCall.call(
+                session,
+                handle -> handle.sync(TopicZnode.PARENT)
+                        .thenCompose(synced -> handle.readAll(paths))
+                        .thenApply(read -> read.getFirst()
+                                .filter(found -> !deletionEnabled || !isMarked(found, read.getLast()))
+                                .map(found -> partitionCount(topic, found))
+                                .orElse(0)));
+    }
+
+    /** A mark that is older than the topic was made for an earlier topic of the same name. */
+    private static boolean isMarked(Znode topic, Optional<Znode> deletionMark) {
+        return deletionMark.filter(mark -> mark.czxid() >= topic.czxid()).isPresent();
+    }
+
+    private static int partitionCount(String topic, Znode znode) {
+        return decoded(() -> TopicZnode.decode(topic, znode.data())).assignments().length;
     }
 
     /** The KRaft controller that holds {@code /controller}; empty if the cluster is in ZooKeeper mode. */

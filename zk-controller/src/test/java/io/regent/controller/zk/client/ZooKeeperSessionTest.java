@@ -109,6 +109,26 @@ class ZooKeeperSessionTest {
     }
 
     @Test
+    void aTopicThatIsBeingDeletedHasNoRemainingPartitions() throws Exception {
+        ClusterZnodes znodes = znodes("a");
+        get(znodes.createRoots());
+        String twoPartitions = "{\"version\":1,\"partitions\":{\"0\":[1],\"1\":[1]}}";
+        zk.create("/admin/delete_topics/recreated", null);
+        for (String topic : List.of("kept", "marked", "recreated")) {
+            zk.create("/brokers/topics/" + topic, twoPartitions);
+        }
+        zk.create("/admin/delete_topics/marked", null);
+
+        assertThat(get(znodes.remainingPartitions("gone", true))).isZero();
+        assertThat(get(znodes.remainingPartitions("marked", true))).isZero();
+        assertThat(get(znodes.remainingPartitions("marked", false)))
+                .as("deletion is disabled")
+                .isEqualTo(2);
+        assertThat(get(znodes.remainingPartitions("kept", true))).isEqualTo(2);
+        assertThat(get(znodes.remainingPartitions("recreated", true))).isEqualTo(2);
+    }
+
+    @Test
     void generatedBrokerIdsDiffer() throws Exception {
         ClusterZnodes znodes = znodes("a");
         get(znodes.createRoots());

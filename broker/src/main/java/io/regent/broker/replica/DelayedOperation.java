@@ -2,6 +2,7 @@ package io.regent.broker.replica;
 
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
@@ -23,12 +24,17 @@ public abstract class DelayedOperation<T> extends TimerTask {
     private final AtomicInteger tries = new AtomicInteger();
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
+    private volatile Executor timeouts = Runnable::run;
+
     public DelayedOperation(long delayMs) {
         super(delayMs);
     }
 
     /** The partitions whose changes may complete it. */
     protected abstract Collection<TopicPartition> watched();
+
+    /** Called before a check that is due to a change of this partition; other threads may be checking meanwhile. */
+    protected void changed(TopicPartition partition) {}
 
     /** Whether its conditions are met. */
     protected abstract boolean isSatisfied();
@@ -93,10 +99,13 @@ public abstract class DelayedOperation<T> extends TimerTask {
         result.whenComplete((answer, failure) -> action.run());
     }
 
+    /** Sets the thread that completes it at its timeout. */
+    final void timeOutOn(Executor executor) {
+        timeouts = executor;
+    }
+
     @Override
     public final void run() {
-        if (completed.compareAndSet(false, true)) {
-            complete();
-        }
+        timeouts.execute(this::forceComplete);
     }
 }

@@ -1,7 +1,13 @@
 package io.regent.broker.replica;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.ThreadUtils;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
 import org.apache.kafka.server.util.timer.Timer;
@@ -9,11 +15,19 @@ import org.apache.kafka.server.util.timer.TimerTask;
 
 /**
  * All requests that wait on partitions, on one hashed wheel timer. Any thread may call it, but never under a partition's
- * lock, since completing a request answers a client.
+ * lock, since completing a request sends a response.
+ *
+ * <p>What is due runs on a thread for each kind, so that a fetch that reads a slow disk at its timeout delays no other
+ * kind. The queues of these threads are bounded by the requests in flight and the partitions led.
  */
 public final class DelayedOperations implements AutoCloseable {
     private static final String NAME = "replica-delayed-operations";
 
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
+
+    private final List<ExecutorService> threads = new ArrayList<>();
+    private final Executor heldAppends = thread("held-appends");
+    private final Executor isrRetries = thread("isr-retries");
     private final Timer timer;
     private final Purgatory produce;
     private final Purgatory fetch;
@@ -25,9 +39,22 @@ public final class DelayedOperations implements AutoCloseable {
 
     DelayedOperations(Timer timer) {
         this.timer = timer;
-        this.produce = new Purgatory("Produce", timer);
-        this.fetch = new Purgatory("Fetch", timer);
-        this.deleteRecords = new Purgatory("DeleteRecords", timer);
+        this.produce = new Purgatory("Produce", timer, thread("produce"));
+        this.fetch = new Purgatory("Fetch", timer, thread("fetch"));
+        this.deleteRecords = new Purgatory("DeleteRecords", timer, thread("delete-records"));
+    }
+
+    /** The thread starts with its first task. */
+    private Executor thread(String kind) {
+        ExecutorService thread = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name(NAME + "-" + kind).factory());
+        threads.add(thread);
+        return thread;
+    }
+
+    /** Lets a produce request wait before its append. The append may follow its timeout, and wait for a disk. */
+    public void holdAppend(DelayedOperation<?> operation) {
+        produce.tryCompleteElseWatch(operation, heldAppends);
     }
 
     public Purgatory produce() {
@@ -54,12 +81,16 @@ public final class DelayedOperations implements AutoCloseable {
         fetch.checkAndComplete(partition);
     }
 
-    /** Runs a short task later, on the timer's thread. */
-    void later(long delayMs, Runnable task) {
+    /** Checks waiting deletions of records only: the low watermark may have risen. */
+    public void checkDeleteRecords(TopicPartition partition) {
+        deleteRecords.checkAndComplete(partition);
+    }
+
+    void retryIsrChange(long delayMs, Runnable retry) {
         timer.add(new TimerTask(delayMs) {
             @Override
             public void run() {
-                task.run();
+                isrRetries.execute(retry);
             }
         });
     }
@@ -67,6 +98,8 @@ public final class DelayedOperations implements AutoCloseable {
     @Override
     public void close() throws Exception {
         timer.close();
+        threads.forEach(
+                thread -> ThreadUtils.shutdownExecutorServiceQuietly(thread, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS));
         List.of(produce, fetch, deleteRecords).forEach(Purgatory::close);
     }
 }

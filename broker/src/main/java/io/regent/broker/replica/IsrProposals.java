@@ -183,7 +183,7 @@ final class IsrProposals {
         context.metrics().isrUpdateFailed();
         boolean again = underWriteLock(() -> !isObsolete(sent) && settleRefusal(sent, error));
         if (again) {
-            context.operations().later(PAUSES.backoff(sent.failures), () -> sendAgain(sent.failed()));
+            context.operations().retryIsrChange(PAUSES.backoff(sent.failures), () -> sendAgain(sent.failed()));
         } else {
             // A follower that was not added may have held the high watermark back, and may never fetch again.
             completeIf(underWriteLock(() -> !sent.leader.isRetired() && sent.leader.maybeIncrementHighWatermark()));

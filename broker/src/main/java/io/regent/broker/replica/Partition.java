@@ -135,7 +135,7 @@ public final class Partition {
     }
 
     boolean hasLateTransaction() {
-        long nowMs = context.time().milliseconds();
+        long nowMs = context.time().wallClockMs();
         return log.map(present -> present.producers().hasLateTransaction(nowMs)).orElse(false);
     }
 

@@ -4,17 +4,17 @@ import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.utils.Time;
 
 /**
  * What all partitions of a broker share. Immutable; any thread may use it.
  *
+ * @param time for lag times, pauses and timeouts
  * @param brokerEpoch this broker's present epoch, the czxid of its registration
  * @param trustedEpochs whether a leadership that the controller confirmed for the given broker epoch allows writes
  */
 public record PartitionContext(
         ReplicaSettings settings,
-        Time time,
+        MonotonicTime time,
         LogManager logs,
         MetadataCache metadata,
         AlterPartitionChannel isrChanges,

@@ -1,9 +1,12 @@
 package io.regent.broker.replica;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
@@ -19,11 +22,16 @@ public final class Purgatory implements AutoCloseable {
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.server", "DelayedOperationPurgatory");
     private final Map<String, String> tags;
     private final Timer timer;
-    private final ConcurrentHashMap<TopicPartition, List<DelayedOperation<?>>> watchers = new ConcurrentHashMap<>();
+    private final Executor timeouts;
+    private final ConcurrentHashMap<TopicPartition, Set<DelayedOperation<?>>> watchers = new ConcurrentHashMap<>();
     private final AtomicInteger delayed = new AtomicInteger();
 
-    /** @param name as in Kafka's metric: Produce, Fetch, DeleteRecords */
-    Purgatory(String name, Timer timer) {
+    /**
+     * @param name as in Kafka's metric: Produce, Fetch, DeleteRecords
+     * @param timeouts completes the operations that time out
+     */
+    Purgatory(String name, Timer timer, Executor timeouts) {
+        this.timeouts = timeouts;
         this.timer = timer;
         this.tags = Map.of("delayedOperation", name);
         metrics.newGauge(GAUGES.get(0), delayed::get, tags);
@@ -36,19 +44,25 @@ public final class Purgatory implements AutoCloseable {
     }
 
     private int watched() {
-        return watchers.values().stream().mapToInt(List::size).sum();
+        return watchers.values().stream().mapToInt(Set::size).sum();
     }
 
     /** Completes the operation now if it is satisfied, or lets it wait. */
     public void tryCompleteElseWatch(DelayedOperation<?> operation) {
+        tryCompleteElseWatch(operation, timeouts);
+    }
+
+    void tryCompleteElseWatch(DelayedOperation<?> operation, Executor atTimeout) {
         if (operation.tryComplete()) {
             return;
         }
         watch(operation);
         // Its conditions may have been met before it was watched.
+        operation.watched().forEach(operation::changed);
         if (operation.tryComplete()) {
             return;
         }
+        operation.timeOutOn(atTimeout);
         timer.add(operation);
         if (operation.isCompleted()) {
             operation.cancel();
@@ -60,9 +74,9 @@ public final class Purgatory implements AutoCloseable {
         operation
                 .watched()
                 .forEach(partition -> watchers.compute(partition, (key, operations) -> {
-                    List<DelayedOperation<?>> list = operations == null ? new ArrayList<>(1) : operations;
-                    list.add(operation);
-                    return list;
+                    Set<DelayedOperation<?>> all = operations == null ? new LinkedHashSet<>() : operations;
+                    all.add(operation);
+                    return all;
                 }));
         operation.whenDone(() -> unwatch(operation));
     }
@@ -87,7 +101,10 @@ public final class Purgatory implements AutoCloseable {
             now.addAll(operations);
             return operations;
         });
-        now.forEach(DelayedOperation::tryComplete);
+        for (DelayedOperation<?> operation : now) {
+            operation.changed(partition);
+            operation.tryComplete();
+        }
     }
 
     /** Removes its beans. It does not complete operations that still wait. */

@@ -1,9 +1,11 @@
 package io.regent.broker.replica;
 
+import com.google.common.collect.MapMaker;
+import io.regent.broker.log.PartitionLog;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.MetricName;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.Quota;
@@ -28,20 +30,34 @@ public final class ReplicationThrottle {
     private final MetricName rateName;
     private final Metrics metrics;
     private final Window window;
+    /** For each log, the decision for its current list. An entry ends with its log. */
+    private final Map<PartitionLog, Decision> decisions =
+            new MapMaker().weakKeys().makeMap();
+
     private volatile long bytesPerSecond = Long.MAX_VALUE;
 
     /** Over what time the rate is measured (replication.quota.window.num and .size.seconds). */
     public record Window(int samples, int seconds) {}
+
+    private record Decision(List<String> throttledReplicas, boolean covered) {}
+
+    /** Readers of the metric pass the wall-clock time, which would drop samples or keep them too long. */
+    private final class MonotonicRate extends SimpleRate {
+        @Override
+        public double measure(MetricConfig config, long wallClockMs) {
+            return super.measure(config, time.milliseconds());
+        }
+    }
 
     /** @param side LeaderReplication or FollowerReplication, as Kafka's beans are named */
     ReplicationThrottle(String side, int brokerId, Window window, Metrics metrics, Time time) {
         this.brokerId = brokerId;
         this.window = window;
         this.metrics = metrics;
-        this.time = time;
+        this.time = new MonotonicTime(time);
         this.rateName = metrics.metricName("byte-rate", side, "Tracking byte-rate for " + side);
         this.sensor = metrics.sensor(side);
-        sensor.add(rateName, new SimpleRate(), limit(bytesPerSecond));
+        sensor.add(rateName, new MonotonicRate(), limit(bytesPerSecond));
     }
 
     private MetricConfig limit(long bound) {
@@ -57,11 +73,23 @@ public final class ReplicationThrottle {
         metrics.metric(rateName).config(limit(newBytesPerSecond));
     }
 
-    /** Whether the topic's list ({@code partition:broker} pairs, or {@code *}) names this partition on this broker. */
-    boolean covers(List<String> throttledReplicas, TopicPartition partition) {
-        return !throttledReplicas.isEmpty()
-                && (throttledReplicas.contains(ALL_REPLICAS)
-                        || throttledReplicas.contains(partition.partition() + ":" + brokerId));
+    /**
+     * Whether the topic's list ({@code partition:broker} pairs, or {@code *}) names this log's partition on this broker.
+     * The list may name every replica of the topic, so it is searched only once for each log and configuration.
+     */
+    @SuppressWarnings("ReferenceEquality") // comparing the elements would cost as much as the search
+    boolean covers(List<String> throttledReplicas, PartitionLog log) {
+        if (throttledReplicas.isEmpty()) {
+            return false;
+        }
+        Decision decision = decisions.get(log);
+        if (decision == null || decision.throttledReplicas() != throttledReplicas) {
+            String replica = log.topicPartition().partition() + ":" + brokerId;
+            decision = new Decision(
+                    throttledReplicas, throttledReplicas.contains(ALL_REPLICAS) || throttledReplicas.contains(replica));
+            decisions.put(log, decision);
+        }
+        return decision.covered();
     }
 
     /** Whether throttled replicas may transfer nothing more now. */

@@ -49,7 +49,7 @@ public final class ReplicationThrottles {
 
     /** Whether a follower's fetch of this partition must be answered without records now. */
     public boolean holdsBackServing(Partition partition, int followerId) {
-        return isThrottledAsLeader(partition) && !partition.isr().contains(followerId) && leader.isExceeded();
+        return !partition.isr().contains(followerId) && isThrottledAsLeader(partition) && leader.isExceeded();
     }
 
     /** Counts what was served to a follower. */
@@ -62,7 +62,7 @@ public final class ReplicationThrottles {
     private boolean isThrottledAsLeader(Partition partition) {
         return partition
                 .log()
-                .map(log -> leader.covers(log.config().leaderReplicationThrottledReplicas, log.topicPartition()))
+                .map(log -> leader.covers(log.config().leaderReplicationThrottledReplicas, log))
                 .orElse(false);
     }
 
@@ -79,6 +79,6 @@ public final class ReplicationThrottles {
     }
 
     private boolean isThrottledAsFollower(PartitionLog log) {
-        return follower.covers(log.config().followerReplicationThrottledReplicas, log.topicPartition());
+        return follower.covers(log.config().followerReplicationThrottledReplicas, log);
     }
 }

@@ -9,6 +9,7 @@ import org.apache.kafka.common.utils.Time;
 /** A clock that a test moves. Sleeping moves it, too. */
 public class FakeTime implements Time {
     private final AtomicLong nowMs;
+    private final AtomicLong wallClockShiftMs = new AtomicLong();
 
     public FakeTime(long startMs) {
         this.nowMs = new AtomicLong(startMs);
@@ -16,7 +17,12 @@ public class FakeTime implements Time {
 
     @Override
     public long milliseconds() {
-        return nowMs.get();
+        return nowMs.get() + wallClockShiftMs.get();
+    }
+
+    /** Sets the wall clock forward or back, while no time passes. */
+    public void setWallClockBy(long ms) {
+        wallClockShiftMs.addAndGet(ms);
     }
 
     @Override

@@ -5,10 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
@@ -16,6 +21,8 @@ import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DelayedOperationsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -136,6 +143,39 @@ class DelayedOperationsTest {
             Waiting waiting = new Waiting(1, () -> {});
             others.fetch().tryCompleteElseWatch(waiting);
             assertThat(waiting.result().get(10, TimeUnit.SECONDS)).isEqualTo("ended");
+        }
+    }
+
+    /** A fetch reads its logs at its timeout, and a held append writes to them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"fetch", "held append"})
+    void aTimeoutThatWaitsForADiskDelaysNoOtherKind(String slowKind) throws Exception {
+        Map<String, Consumer<Waiting>> kinds = new HashMap<>(Map.of(
+                "fetch", operations.fetch()::tryCompleteElseWatch,
+                "produce", operations.produce()::tryCompleteElseWatch,
+                "delete records", operations.deleteRecords()::tryCompleteElseWatch,
+                "held append", operations::holdAppend));
+        CompletableFuture<Void> stalled = new CompletableFuture<>();
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        Waiting slow = new Waiting(1, () -> {});
+        slow.whenDone(() -> {
+            stalled.complete(null);
+            disk.join();
+        });
+        try {
+            kinds.remove(slowKind).accept(slow);
+            stalled.get(10, TimeUnit.SECONDS);
+
+            for (Consumer<Waiting> kind : kinds.values()) {
+                Waiting other = new Waiting(1, () -> {});
+                kind.accept(other);
+                assertThat(other.result().get(10, TimeUnit.SECONDS)).isEqualTo("ended");
+            }
+            CountDownLatch retried = new CountDownLatch(1);
+            operations.retryIsrChange(1, retried::countDown);
+            assertThat(retried.await(10, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            disk.complete(null);
         }
     }
 }

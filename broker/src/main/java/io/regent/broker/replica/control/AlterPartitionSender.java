@@ -114,7 +114,9 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
     }
 
     private AlterPartitionRequest.Builder request(List<Item> batch, Map<Uuid, String> names) {
-        Map<String, AlterPartitionRequestData.TopicData> topics = new LinkedHashMap<>();
+        // With the id: a change of a deleted topic must not be sent as one of its successor with the same name.
+        record Topic(String name, Uuid id) {}
+        Map<Topic, AlterPartitionRequestData.TopicData> topics = new LinkedHashMap<>();
         boolean allHaveIds = true;
         for (Item item : batch) {
             String name = item.partition().topic();
@@ -122,9 +124,9 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
             allHaveIds &= !id.equals(Uuid.ZERO_UUID);
             names.put(id, name);
             topics.computeIfAbsent(
-                            name,
+                            new Topic(name, id),
                             key -> new AlterPartitionRequestData.TopicData()
-                                    .setTopicName(key)
+                                    .setTopicName(name)
                                     .setTopicId(id))
                     .partitions()
                     .add(partitionData(item.proposal));

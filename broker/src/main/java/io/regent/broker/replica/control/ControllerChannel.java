@@ -1,5 +1,6 @@
 package io.regent.broker.replica.control;
 
+import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.fetcher.BlockingSender;
 import io.regent.broker.replica.fetcher.WakeUp;
 import java.io.IOException;
@@ -65,7 +66,7 @@ public final class ControllerChannel implements AutoCloseable {
     public ControllerChannel(
             String name, ListenerName listener, Supplier<Optional<Node>> controller, int timeoutMs, Time time) {
         this.controller = controller;
-        this.time = time;
+        this.time = new MonotonicTime(time);
         this.sender = new BlockingSender(name, listener, timeoutMs, time);
         this.thread = new Thread(this::run, name);
         thread.setDaemon(true);

@@ -6,6 +6,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.replica.AlterPartitionChannel;
 import io.regent.broker.replica.DelayedOperations;
+import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -101,7 +102,7 @@ public final class ReplicaManager implements AutoCloseable {
     public ReplicaManager(ReplicaSettings settings, Environment environment, ControllerEpochGuard epochs) {
         this.context = new PartitionContext(
                 settings,
-                environment.time(),
+                new MonotonicTime(environment.time()),
                 environment.logs(),
                 environment.metadata(),
                 environment.isrChanges(),
@@ -203,10 +204,15 @@ public final class ReplicaManager implements AutoCloseable {
             control.deleteStrays(request);
             MetadataSnapshot now = context.metadata().current();
             if (before.aliveBrokers().stream().anyMatch(broker -> !now.isAlive(broker.id()))) {
-                forEachLed(Partition::maybeIncrementHighWatermark);
+                forEachLed(this::stopWaitingForDeadFollowers);
             }
             return new UpdateMetadataResponse(new UpdateMetadataResponseData());
         });
+    }
+
+    private void stopWaitingForDeadFollowers(Partition partition) {
+        partition.maybeIncrementHighWatermark();
+        context.operations().checkDeleteRecords(partition.topicPartition());
     }
 
     private <T> CompletableFuture<T> ifEpochsAreCurrent(AbstractControlRequest request, Supplier<T> work) {

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.fetcher;
 
+import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.PeerSockets;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -55,8 +56,8 @@ public final class BlockingSender implements AutoCloseable {
         this(name, listener, timeoutMs, PeerSockets.within(timeoutMs), time);
     }
 
-    BlockingSender(String name, ListenerName listener, int timeoutMs, PeerSockets sockets, Time time) {
-        this.time = time;
+    BlockingSender(String name, ListenerName listener, int timeoutMs, PeerSockets sockets, Time source) {
+        this.time = new MonotonicTime(source);
         this.timeoutMs = timeoutMs;
         this.metrics = new Metrics(time);
         this.client = PeerClients.create(name, listener, timeoutMs, RECONNECT_AT_ONCE, sockets, time, metrics);

@@ -1,5 +1,7 @@
 package io.regent.broker.replica.fetcher;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,8 +10,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.network.ListenerName;
@@ -38,6 +38,9 @@ public final class ReplicaFetchers implements AutoCloseable {
     private final FetcherFactory factory;
     private final Map<Key, PartitionFetcher> fetchers = new HashMap<>();
     private final Map<TopicPartition, Owner> owners = new HashMap<>();
+    /** How many partitions each fetcher owns. */
+    private final Multiset<Key> owned = HashMultiset.create();
+
     private final Map<TopicPartition, FetchTarget> waiting = new HashMap<>();
     private int fetchersPerBroker;
     private boolean closed;
@@ -57,7 +60,7 @@ public final class ReplicaFetchers implements AutoCloseable {
         targets.forEach((partition, target) -> {
             waiting.remove(partition);
             Optional<Key> next = target.leader().map(node -> new Key(node, indexOf(partition)));
-            Owner before = owners.remove(partition);
+            Owner before = disown(partition);
             if (before != null && !next.equals(Optional.of(before.fetcher))) {
                 moved.computeIfAbsent(before.fetcher, key -> new ArrayList<>()).add(partition);
             }
@@ -66,6 +69,7 @@ public final class ReplicaFetchers implements AutoCloseable {
                 return;
             }
             owners.put(partition, new Owner(next.get(), target));
+            owned.add(next.get());
             byFetcher.computeIfAbsent(next.get(), key -> new HashMap<>()).put(partition, target);
         });
         moved.forEach((key, partitions) -> fetchers.get(key).remove(partitions));
@@ -79,7 +83,7 @@ public final class ReplicaFetchers implements AutoCloseable {
         } catch (Throwable e) {
             // For example, no thread could be started. These partitions wait as if the leader's address were not known.
             LOG.error("Fetching {} partitions from {} cannot begin, and is tried again", batch.size(), key.source, e);
-            owners.keySet().removeAll(batch.keySet());
+            batch.keySet().forEach(this::disown);
             waiting.putAll(batch);
         }
     }
@@ -116,7 +120,7 @@ public final class ReplicaFetchers implements AutoCloseable {
         Map<Key, List<TopicPartition>> byFetcher = new HashMap<>();
         for (TopicPartition partition : partitions) {
             waiting.remove(partition);
-            Owner owner = owners.remove(partition);
+            Owner owner = disown(partition);
             if (owner != null) {
                 byFetcher
                         .computeIfAbsent(owner.fetcher, key -> new ArrayList<>())
@@ -153,12 +157,20 @@ public final class ReplicaFetchers implements AutoCloseable {
         return one.host().equals(other.host()) && one.port() == other.port();
     }
 
+    /** @return the partition's former owner, or null */
+    private Owner disown(TopicPartition partition) {
+        Owner owner = owners.remove(partition);
+        if (owner != null) {
+            owned.remove(owner.fetcher);
+        }
+        return owner;
+    }
+
     private void closeIdle() {
-        Set<Key> inUse = owners.values().stream().map(Owner::fetcher).collect(Collectors.toSet());
         Iterator<Map.Entry<Key, PartitionFetcher>> all = fetchers.entrySet().iterator();
         while (all.hasNext()) {
             Map.Entry<Key, PartitionFetcher> entry = all.next();
-            if (!inUse.contains(entry.getKey())) {
+            if (!owned.contains(entry.getKey())) {
                 LOG.info("Nothing more to fetch from {}", entry.getKey().source);
                 entry.getValue().initiateClose();
                 all.remove();
@@ -174,6 +186,7 @@ public final class ReplicaFetchers implements AutoCloseable {
             all = List.copyOf(fetchers.values());
             fetchers.clear();
             owners.clear();
+            owned.clear();
             waiting.clear();
         }
         all.forEach(PartitionFetcher::initiateClose);

@@ -74,7 +74,7 @@ public final class Appends {
             return CompletableFuture.completedFuture(null);
         }
         AwaitedRole role = new AwaitedRole(awaited);
-        operations.produce().tryCompleteElseWatch(role);
+        operations.holdAppend(role);
         return role.result();
     }
 
@@ -132,7 +132,7 @@ public final class Appends {
                 .filter(EarlyBatch::isEarly)
                 .map(early -> {
                     early.forgetOffsets();
-                    operations.produce().tryCompleteElseWatch(early);
+                    operations.holdAppend(early);
                     return early.result().thenCompose(itsTurn -> itsTurn ? append(refused) : nothing);
                 })
                 .orElse(nothing);

@@ -1,13 +1,9 @@
 package io.regent.broker.replica.serving;
 
-import io.regent.broker.replica.DelayedOperation;
 import io.regent.broker.replica.LeaderState;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionRegistry;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -19,49 +15,35 @@ import org.apache.kafka.common.requests.DeleteRecordsResponse;
  * A DeleteRecords request that waits until all live replicas have deleted the records, which the partition's low watermark
  * shows. Partitions that take longer than its timeout get REQUEST_TIMED_OUT.
  */
-final class DelayedDeleteRecords extends DelayedOperation<Map<TopicPartition, DeleteRecordsPartitionResult>> {
+final class DelayedDeleteRecords
+        extends DelayedPerPartition<DeleteRecordsPartitionResult, Map<TopicPartition, DeleteRecordsPartitionResult>> {
     private final PartitionRegistry partitions;
-    private final List<TopicPartition> watched;
+    private final Map<TopicPartition, Long> offsets;
+    private final Map<TopicPartition, DeleteRecordsPartitionResult> refused;
 
-    /** The offsets below which records are deleted, for partitions that are not done. Guarded by {@link #results}. */
-    private final Map<TopicPartition, Long> pending;
-
-    /** Guarded by itself: the timeout may come while another thread checks. */
-    private final Map<TopicPartition, DeleteRecordsPartitionResult> results;
-
-    /** @param results of the partitions that need not wait */
+    /**
+     * @param offsets below which records are deleted
+     * @param refused the results of the partitions that need not wait
+     */
     DelayedDeleteRecords(
             long timeoutMs,
             PartitionRegistry partitions,
             Map<TopicPartition, Long> offsets,
-            Map<TopicPartition, DeleteRecordsPartitionResult> results) {
-        super(timeoutMs);
+            Map<TopicPartition, DeleteRecordsPartitionResult> refused) {
+        super(timeoutMs, offsets.keySet());
         this.partitions = partitions;
-        this.watched = new ArrayList<>(offsets.keySet());
-        this.pending = offsets;
-        this.results = results;
+        this.offsets = offsets;
+        this.refused = refused;
     }
 
     @Override
-    protected Collection<TopicPartition> watched() {
-        return watched;
-    }
-
-    @Override
-    protected boolean isSatisfied() {
-        synchronized (results) {
-            pending.forEach((id, offset) -> result(id, offset).ifPresent(result -> results.put(id, result)));
-            pending.keySet().removeAll(results.keySet());
-            return pending.isEmpty();
-        }
-    }
-
-    private Optional<DeleteRecordsPartitionResult> result(TopicPartition id, long offset) {
+    Optional<DeleteRecordsPartitionResult> resultOf(TopicPartition id) {
         Optional<Partition> partition = partitions.find(id);
         if (partition.isEmpty()) {
             return Optional.of(failed(id, partitions.missingError(id)));
         }
-        return result(id, offset, partition.flatMap(Partition::leaderState).map(LeaderState::lowWatermark));
+        return result(
+                id, offsets.get(id), partition.flatMap(Partition::leaderState).map(LeaderState::lowWatermark));
     }
 
     /**
@@ -87,11 +69,10 @@ final class DelayedDeleteRecords extends DelayedOperation<Map<TopicPartition, De
     }
 
     @Override
-    protected Map<TopicPartition, DeleteRecordsPartitionResult> answer() {
-        synchronized (results) {
-            Map<TopicPartition, DeleteRecordsPartitionResult> all = new HashMap<>(results);
-            pending.keySet().forEach(id -> all.put(id, failed(id, Errors.REQUEST_TIMED_OUT)));
-            return all;
-        }
+    Map<TopicPartition, DeleteRecordsPartitionResult> response(
+            Map<TopicPartition, DeleteRecordsPartitionResult> results) {
+        Map<TopicPartition, DeleteRecordsPartitionResult> all = new HashMap<>(refused);
+        offsets.keySet().forEach(id -> all.put(id, results.getOrDefault(id, failed(id, Errors.REQUEST_TIMED_OUT))));
+        return all;
     }
 }

@@ -1,10 +1,7 @@
 package io.regent.broker.replica.serving;
 
-import io.regent.broker.replica.DelayedOperation;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionRegistry;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -15,13 +12,10 @@ import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
  * A produce request with acks=all that waits until the ISR has its records, as {@link AcksAllCompletion} decides.
  * Partitions that take longer than its timeout get REQUEST_TIMED_OUT.
  */
-final class DelayedProduce extends DelayedOperation<Map<TopicPartition, PartitionResponse>> {
+final class DelayedProduce extends DelayedPerPartition<Errors, Map<TopicPartition, PartitionResponse>> {
     private final PartitionRegistry partitions;
     private final Map<TopicPartition, PartitionResponse> responses;
     private final Map<TopicPartition, Appended> appended;
-
-    /** Of the partitions that are done. Guarded by itself: the timeout may come while another thread checks. */
-    private final Map<TopicPartition, Errors> results = new HashMap<>();
 
     /**
      * Records that must be committed.
@@ -40,30 +34,15 @@ final class DelayedProduce extends DelayedOperation<Map<TopicPartition, Partitio
             PartitionRegistry partitions,
             Map<TopicPartition, PartitionResponse> responses,
             Map<TopicPartition, Appended> appended) {
-        super(timeoutMs);
+        super(timeoutMs, appended.keySet());
         this.partitions = partitions;
         this.responses = responses;
         this.appended = appended;
     }
 
     @Override
-    protected Collection<TopicPartition> watched() {
-        return appended.keySet();
-    }
-
-    @Override
-    protected boolean isSatisfied() {
-        synchronized (results) {
-            appended.forEach((id, records) -> {
-                if (!results.containsKey(id)) {
-                    result(id, records).ifPresent(error -> results.put(id, error));
-                }
-            });
-            return results.size() == appended.size();
-        }
-    }
-
-    private Optional<Errors> result(TopicPartition id, Appended records) {
+    Optional<Errors> resultOf(TopicPartition id) {
+        Appended records = appended.get(id);
         Optional<Partition> partition = partitions.find(id);
         if (partition.isEmpty()) {
             return Optional.of(partitions.missingError(id));
@@ -76,11 +55,8 @@ final class DelayedProduce extends DelayedOperation<Map<TopicPartition, Partitio
     }
 
     @Override
-    protected Map<TopicPartition, PartitionResponse> answer() {
-        synchronized (results) {
-            appended.keySet()
-                    .forEach(id -> responses.get(id).error = results.getOrDefault(id, Errors.REQUEST_TIMED_OUT));
-        }
+    Map<TopicPartition, PartitionResponse> response(Map<TopicPartition, Errors> results) {
+        appended.keySet().forEach(id -> responses.get(id).error = results.getOrDefault(id, Errors.REQUEST_TIMED_OUT));
         return responses;
     }
 }

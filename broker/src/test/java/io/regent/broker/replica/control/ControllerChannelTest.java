@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.log.FakeTime;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestServer;
 import io.regent.broker.network.TestServer;
@@ -288,5 +289,43 @@ class ControllerChannelTest {
     private static ControlledShutdownRequest.Builder shutdown() {
         return new ControlledShutdownRequest.Builder(
                 new ControlledShutdownRequestData().setBrokerId(1).setBrokerEpoch(7), (short) 3);
+    }
+
+    @Test
+    void changesOfADeletedTopicAndOfItsSuccessorKeepTheirTopicIds() throws Exception {
+        List<Request> arrived = new CopyOnWriteArrayList<>();
+        controller = Optional.of(broker(2, arrived::add));
+        var unused = sender.alter(proposal(5, 1));
+        await().atMost(Duration.ofSeconds(20)).until(() -> arrived.size() == 1);
+        Uuid successor = Uuid.randomUuid();
+        unused = sender.alter(
+                new Proposal(new TopicIdPartition(successor, 0, "orders"), 0, 0, List.of(new Member(1, -1))));
+        unused = sender.alter(proposal(1, 1));
+
+        agree(arrived.getFirst());
+        await().atMost(Duration.ofSeconds(20)).until(() -> arrived.size() == 2);
+
+        assertThat(arrived.getLast().body(AlterPartitionRequest.class).data().topics())
+                .extracting(topic ->
+                        Map.entry(topic.topicId(), topic.partitions().getFirst().partitionIndex()))
+                .containsExactly(Map.entry(successor, 0), Map.entry(ORDERS, 1));
+        agree(arrived.getLast());
+    }
+
+    @Test
+    void aJumpOfTheWallClockTimesNoRequestOut() throws Exception {
+        FakeTime time = new FakeTime(1_700_000_000_000L);
+        controller = Optional.of(broker(2, request -> {
+            time.setWallClockBy(3_600_000);
+            request.reply(new ControlledShutdownResponse(new ControlledShutdownResponseData()));
+        }));
+        try (ControllerChannel jumping = new ControllerChannel("jumping", LISTENER, () -> controller, 10_000, time)) {
+            var response = jumping.send(shutdown(), 20_000);
+            time.setWallClockBy(3_600_000);
+            jumping.start();
+
+            assertThat(response.get(20, TimeUnit.SECONDS).responseBody())
+                    .isInstanceOf(ControlledShutdownResponse.class);
+        }
     }
 }

@@ -509,4 +509,28 @@ class LeaderTest {
 
         assertThat(deleted.join().get(PARTITION).lowWatermark()).isEqualTo(2);
     }
+
+    @Test
+    void aJumpOfTheWallClockDoesNotShrinkTheIsr() {
+        Partition partition = broker.lead(1, 1, 2);
+        follow(broker, 2, 0);
+        append(broker, "a");
+
+        broker.time.setWallClockBy(3_600_000);
+        partition.maybeShrinkIsr();
+
+        assertThat(broker.controller.waiting()).isZero();
+    }
+
+    @Test
+    void aFollowerThatLagsLeavesTheIsrAlsoAfterTheWallClockWasSetBack() {
+        Partition partition = broker.lead(1, 1, 2);
+        append(broker, "a");
+
+        broker.time.setWallClockBy(-3_600_000);
+        broker.time.sleep(TestBroker.LAG_MS + 1);
+        partition.maybeShrinkIsr();
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1);
+    }
 }

@@ -6,6 +6,7 @@ import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.DelayedOperations;
+import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PeerSockets;
@@ -117,7 +118,7 @@ public final class TestBroker implements AutoCloseable {
                         Runnable::run));
         context = new PartitionContext(
                 settings,
-                clock,
+                new MonotonicTime(clock),
                 logs,
                 metadata,
                 controller,

@@ -102,4 +102,17 @@ class ThrottledReplicationTest {
         assertThat(broker.replicas.partitions().log(PARTITION).orElseThrow().logEndOffset())
                 .isEqualTo(2);
     }
+
+    @Test
+    void theRateDoesNotFollowJumpsOfTheWallClock() {
+        leadWithRecords("0:1");
+        assertThat(bytesFor(LAGGING)).isPositive();
+
+        broker.time.setWallClockBy(3_600_000);
+        assertThat(bytesFor(LAGGING)).isZero();
+
+        broker.time.setWallClockBy(-7_200_000);
+        broker.time.sleep(60_000);
+        assertThat(bytesFor(LAGGING)).isPositive();
+    }
 }

@@ -94,7 +94,7 @@ class PartitionReplicationTest {
 
     private void assertPaused(FetchState next) {
         assertThat(next.failures()).isEqualTo(1);
-        assertThat(next.notBeforeMs()).isGreaterThan(follower.time.milliseconds());
+        assertThat(next.notBeforeMs()).isGreaterThan(follower.context.time().milliseconds());
     }
 
     private long warnings() {
@@ -141,7 +141,7 @@ class PartitionReplicationTest {
         for (int i = 0; i < 30; i++) {
             FetchState next = replication.apply(partition, state, answer(Errors.OFFSET_OUT_OF_RANGE));
             assertThat(next.failures()).isEqualTo(state.failures() + 1);
-            assertThat(next.notBeforeMs()).isGreaterThan(follower.time.milliseconds());
+            assertThat(next.notBeforeMs()).isGreaterThan(follower.context.time().milliseconds());
             state = next;
         }
         assertThat(warnings()).isEqualTo(1);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
@@ -106,5 +107,27 @@ class ReplicaFetchersTest {
 
         assertThat(started.get("a").fetched).isEmpty();
         assertThat(started.get("b").fetched).containsExactly(ORDERS);
+    }
+
+    @Test
+    void aChangeOfOnePartitionDoesNotLookAtTheOthers() {
+        AtomicInteger looks = new AtomicInteger();
+        Node counting = new Node(LEADER.id(), LEADER.host(), LEADER.port()) {
+            @Override
+            public int hashCode() {
+                looks.incrementAndGet();
+                return super.hashCode();
+            }
+        };
+        FetchTarget target = follow(Optional.of(counting)).get(ORDERS);
+        for (int partition = 0; partition < 1_000; partition++) {
+            fetchers.assign(Map.of(new TopicPartition("many", partition), target));
+        }
+        looks.set(0);
+
+        fetchers.assign(Map.of(ORDERS, target));
+        fetchers.remove(List.of(ORDERS));
+
+        assertThat(looks).hasValueBetween(1, 100);
     }
 }

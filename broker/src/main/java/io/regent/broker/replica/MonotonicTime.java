@@ -1,0 +1,47 @@
+package io.regent.broker.replica;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Time;
+
+/**
+ * A clock for intervals: {@link #milliseconds} does not follow when the wall clock is set. Its readings must not be
+ * stored, sent, or compared with those of another clock. Any thread may call it.
+ */
+public final class MonotonicTime implements Time {
+    /** The first reading. It is large, so that 0 can stand for a time that is longer ago than any timeout. */
+    private static final long START_MS = 1L << 40;
+
+    private final Time source;
+    private final long startNanos;
+
+    public MonotonicTime(Time source) {
+        this.source = source;
+        this.startNanos = source.nanoseconds();
+    }
+
+    @Override
+    public long milliseconds() {
+        return START_MS + TimeUnit.NANOSECONDS.toMillis(source.nanoseconds() - startNanos);
+    }
+
+    /** For comparisons with stored timestamps. */
+    long wallClockMs() {
+        return source.milliseconds();
+    }
+
+    @Override
+    public long nanoseconds() {
+        return source.nanoseconds();
+    }
+
+    @Override
+    public void sleep(long ms) {
+        source.sleep(ms);
+    }
+
+    @Override
+    public void waitObject(Object object, Supplier<Boolean> condition, long deadlineMs) throws InterruptedException {
+        source.waitObject(object, condition, deadlineMs - milliseconds() + source.milliseconds());
+    }
+}

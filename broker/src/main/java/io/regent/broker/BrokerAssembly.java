@@ -31,6 +31,7 @@ import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.fetcher.BlockingSender;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.broker.txn.TransactionCoordinator;
+import io.regent.controller.threads.EssentialThreads;
 import io.regent.controller.zk.registry.ConsumerOffsets;
 import io.regent.controller.zk.registry.EntityConfigs;
 import io.regent.controller.zk.registry.LogDirFailureNotifier;
@@ -174,7 +175,7 @@ final class BrokerAssembly {
     }
 
     private void lockLogDirs() {
-        scheduler = new KafkaScheduler(config.getInt(ServerConfigs.BACKGROUND_THREADS_CONFIG));
+        scheduler = new WatchedScheduler(config.getInt(ServerConfigs.BACKGROUND_THREADS_CONFIG));
         scheduler.startup();
         parts.push("scheduler", scheduler::shutdown);
         traffic = new TopicTraffic();
@@ -348,6 +349,8 @@ final class BrokerAssembly {
         loadLogs();
         replicas.startup();
         parts.push("replicas", replicas);
+        // The clock of the timer of delayed requests, which a class of Kafka starts.
+        EssentialThreads.current().watchStarted("replica-delayed-", () -> true);
     }
 
     /** Opens the logs with their topics' configuration, which is updated from then on. */
@@ -374,6 +377,8 @@ final class BrokerAssembly {
                 sensors,
                 KafkaYammerMetrics.defaultRegistry());
         parts.push("group coordinator", groups);
+        // The threads of its events and of its timer's clock, which Kafka's classes start.
+        EssentialThreads.current().watchStarted("group-coordinator-", () -> true);
         groups.start(cluster::groupPartitions);
         replicas.leadershipListeners().add(groups);
         metadata.addListener((now, deleted) -> groups.onPartitionsDeleted(List.copyOf(deleted)));
@@ -469,10 +474,13 @@ final class BrokerAssembly {
      */
     void cutOff() {
         cutOff = true;
+        // Each step is taken although another fails, the last pushed first.
+        ShutdownStack steps = new ShutdownStack();
+        steps.push("writing of logs", logs::stopWriting);
+        steps.push("connections", server::disconnect);
         // First, or the broker would register again when its peers find its ports closed.
-        cluster.connection().abandon();
-        server.disconnect();
-        logs.stopWriting();
+        steps.push("connection to ZooKeeper", cluster.connection()::abandon);
+        steps.closeAll();
     }
 
     int brokerId() {

@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.Endpoint;
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.metadata.BrokerState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,15 +29,19 @@ public final class BrokerServer {
 
     private final BrokerConfig config;
     private final BrokerAssembly assembly;
-    private final ShutdownStack parts;
+    private final ShutdownStack parts = new ShutdownStack();
+    private final EssentialThreads threads = new EssentialThreads("broker");
+    private final CompletableFuture<String> cannotContinue = new CompletableFuture<>();
     private final AtomicBoolean stopping = new AtomicBoolean();
+    private final CountDownLatch startEnded = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
-    private volatile Optional<String> failure = Optional.empty();
 
-    private BrokerServer(BrokerConfig config, BrokerAssembly assembly, ShutdownStack parts) {
+    /** Null while there is none, so that setting it needs no memory. */
+    private volatile String failure;
+
+    private BrokerServer(BrokerConfig config) {
         this.config = config;
-        this.assembly = assembly;
-        this.parts = parts;
+        this.assembly = new BrokerAssembly(config, parts, cannotContinue::complete);
     }
 
     /**
@@ -45,28 +51,49 @@ public final class BrokerServer {
      *     belongs to another broker, or another broker has the id. Everything that was started has been stopped then.
      */
     public static BrokerServer start(BrokerConfig config) {
-        ShutdownStack parts = new ShutdownStack();
-        CompletableFuture<String> cannotContinue = new CompletableFuture<>();
-        BrokerAssembly assembly = new BrokerAssembly(config, parts, cannotContinue::complete);
+        return start(config, reason -> {});
+    }
+
+    /**
+     * Starts a broker, as {@link #start(BrokerConfig)} does, for a process that is to end when an essential thread of the broker dies.
+     *
+     * @param onThreadDeath is called with the reason before the broker stops itself, also during the start. The heap may be full then.
+     */
+    public static BrokerServer start(BrokerConfig config, Consumer<String> onThreadDeath) {
         long startNs = System.nanoTime();
-        try {
-            assembly.start();
-            if (cannotContinue.isDone()) {
-                throw new StartupException(cannotContinue.join());
+        BrokerServer server = new BrokerServer(config);
+        server.threads.startWatching(reason -> {
+            try {
+                onThreadDeath.accept(reason);
+            } finally {
+                server.endOnceStarted(reason);
             }
-        } catch (RuntimeException | Error failure) {
-            parts.closeAll();
-            throw StartupException.of(failure);
-        }
-        BrokerServer server = new BrokerServer(config, assembly, parts);
+        });
+        server.startParts();
         LOG.info(
                 "{} serves {} after {} ms",
                 server.title(),
                 server.listeners(),
                 (System.nanoTime() - startNs) / 1_000_000);
-        var unused = cannotContinue.thenAccept(
+        var unused = server.cannotContinue.thenAccept(
                 reason -> Thread.ofPlatform().daemon().name("broker-end").start(() -> server.end(reason)));
         return server;
+    }
+
+    private void startParts() {
+        try {
+            threads.runInside(assembly::start);
+            if (cannotContinue.isDone()) {
+                throw new StartupException(cannotContinue.join());
+            }
+        } catch (RuntimeException | Error e) {
+            stopping.set(true);
+            var unused = threads.stopWatching();
+            parts.closeAll();
+            throw StartupException.of(e);
+        } finally {
+            startEnded.countDown();
+        }
     }
 
     public int brokerId() {
@@ -116,7 +143,7 @@ public final class BrokerServer {
                 assembly.controlledShutdown().run();
             }
             assembly.metrics().become(BrokerState.SHUTTING_DOWN);
-            parts.closeAll();
+            closeParts();
             LOG.info("{} has shut down", title());
         } finally {
             ended.countDown();
@@ -134,6 +161,7 @@ public final class BrokerServer {
             return;
         }
         try {
+            var unused = threads.stopWatching();
             assembly.resume();
             assembly.cutOff();
             parts.closeAll();
@@ -156,16 +184,36 @@ public final class BrokerServer {
         assembly.resume();
     }
 
+    /** After the death of a thread, the parts' state is unknown: they are cut off as by {@link #kill}, and the logs stay unclean. */
+    private void closeParts() {
+        Optional<String> death = threads.stopWatching();
+        if (death.isPresent()) {
+            failure = death.get();
+            assembly.resume();
+            assembly.cutOff();
+        }
+        parts.closeAll();
+    }
+
+    private void endOnceStarted(String reason) {
+        try {
+            startEnded.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        end(reason);
+    }
+
     /** Stops a broker that cannot continue. There is no controlled shutdown: other brokers should take over at once. */
     private void end(String reason) {
         if (!stopping.compareAndSet(false, true)) {
             return;
         }
-        LOG.error("{} ends: {}", title(), reason);
-        failure = Optional.of(reason);
-        assembly.metrics().become(BrokerState.SHUTTING_DOWN);
-        Thread closing = Thread.ofPlatform().daemon().name("broker-close").start(parts::closeAll);
+        failure = reason;
         try {
+            assembly.metrics().become(BrokerState.SHUTTING_DOWN);
+            Thread closing = Thread.ofPlatform().daemon().name("broker-close").start(this::closeParts);
+            LOG.error("{} ends: {}", title(), reason);
             if (!closing.join(END_WAIT)) {
                 LOG.warn("Not all parts of {} ended within {} s", title(), END_WAIT.toSeconds());
             }
@@ -177,11 +225,11 @@ public final class BrokerServer {
     }
 
     /**
-     * Why the broker has stopped by itself, in one sentence, as when its last log directory failed; {@link #awaitTermination}
+     * Why the broker has stopped by itself, in one sentence, as when its last log directory failed or an essential thread died; {@link #awaitTermination}
      * returns then. Empty while it runs, and after a {@link #shutdown}.
      */
     public Optional<String> failure() {
-        return failure;
+        return Optional.ofNullable(failure);
     }
 
     /** Returns when the broker has shut down or ended by itself, or the waiting thread is interrupted. */

@@ -49,7 +49,7 @@ final class BrokerCommand implements Runnable {
      */
     static void serve(Path file, Map<String, String> overrides, PrintWriter out) {
         Path located = ServerFile.locate(file, "server.properties");
-        BrokerServer server = BrokerServer.start(BrokerConfig.load(located, overrides));
+        BrokerServer server = BrokerServer.start(BrokerConfig.load(located, overrides), new Halt());
         Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown, "broker-shutdown"));
         long sinceStartMs = System.currentTimeMillis()
                 - ManagementFactory.getRuntimeMXBean().getStartTime();

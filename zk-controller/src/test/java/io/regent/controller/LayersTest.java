@@ -20,6 +20,7 @@ class LayersTest {
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
         new PackageOrder(
                         "io.regent.controller",
+                        "io.regent.controller.threads",
                         "io.regent.controller.loop",
                         "io.regent.controller.detect",
                         "io.regent.controller.link",

@@ -8,6 +8,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.regent.controller.threads.EssentialThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 final class ListenerThreads {
     static final long SHUTDOWN_TIMEOUT_MS = 5_000;
 
+    private final EssentialThreads essential = EssentialThreads.current();
     private final SocketTransport transport;
     private final ThreadFactory threads;
     private final EventLoop acceptor;
@@ -41,7 +43,7 @@ final class ListenerThreads {
 
     private EventLoop newLoop(ThreadFactory factory) {
         return new MultiThreadIoEventLoopGroup(
-                        1, factory, transport.ioHandlers().get())
+                        1, essential.watching(factory), transport.ioHandlers().get())
                 .next();
     }
 
@@ -65,6 +67,7 @@ final class ListenerThreads {
         }
         while (loops.size() > size) {
             EventLoop surplus = loops.removeLast();
+            surplus.execute(() -> essential.release(Thread.currentThread()));
             connections
                     .close(connection -> connection.eventLoop().equals(surplus))
                     .addListener(closed -> shutDown(surplus));

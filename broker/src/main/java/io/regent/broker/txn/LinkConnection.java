@@ -1,6 +1,7 @@
 package io.regent.broker.txn;
 
 import io.regent.broker.replica.fetcher.PeerClients;
+import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Queue;
@@ -50,6 +51,7 @@ final class LinkConnection {
 
     static LinkConnection start(String name, int broker, ListenerName listener, int timeoutMs) {
         LinkConnection connection = new LinkConnection(name, broker, listener, timeoutMs);
+        EssentialThreads.current().watch(connection.thread, () -> !connection.stopped);
         connection.thread.start();
         return connection;
     }

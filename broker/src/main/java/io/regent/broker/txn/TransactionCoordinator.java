@@ -5,6 +5,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.PartitionListener;
 import io.regent.broker.replica.control.LeadershipListener;
 import io.regent.broker.replica.control.ReplicaManager;
+import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
     public void start() {
 
         verifier.start();
+        EssentialThreads.current().watch(thread);
         thread.start();
         environment.metadata().addListener((now, deleted) -> metadataChanged());
     }
@@ -254,6 +256,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
         try {
             task.run();
         } catch (Throwable e) {
+            EssentialThreads.taskFailed(e);
             LOG.error("A task of the transaction coordinator failed", e);
         }
     }

@@ -6,6 +6,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.controller.loop.PeerWatch;
+import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.Collection;
@@ -39,8 +40,10 @@ public final class SocketPeerWatch implements PeerWatch {
     private final String listenerName;
     private final HeartbeatTimeouts timeouts;
     private final HostResolver resolver;
-    private final EventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("peer-watch", true), NioIoHandler.newFactory());
+    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(
+            1,
+            EssentialThreads.current().watching(new DefaultThreadFactory("peer-watch", true)),
+            NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final Map<Integer, PeerConnections> connections = new HashMap<>();
     private final Suspects suspects = new Suspects();
@@ -81,7 +84,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private void startHeartbeats() {
         long intervalMs = Math.max(1, timeouts.shortestMs() / TICKS_PER_TIMEOUT);
         PauseDetector pauses = new PauseDetector(intervalMs, nowMs());
-        var unused = loop.scheduleWithFixedDelay(
+        var periodic = loop.scheduleWithFixedDelay(
                 () -> {
                     long nowMs = nowMs();
                     boolean resumed = pauses.wasPausedBefore(nowMs);
@@ -97,6 +100,7 @@ public final class SocketPeerWatch implements PeerWatch {
                 intervalMs,
                 intervalMs,
                 TimeUnit.MILLISECONDS);
+        EssentialThreads.current().watchPeriodic("heartbeats", periodic);
     }
 
     @Override

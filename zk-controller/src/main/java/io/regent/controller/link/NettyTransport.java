@@ -5,6 +5,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.Endpoint;
 import java.util.concurrent.TimeUnit;
 
@@ -17,7 +18,9 @@ final class NettyTransport implements BrokerTransport {
     private final LinkSettings settings;
     private final AddressResolverGroup<?> resolver;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-            THREADS, new DefaultThreadFactory("controller-link", true), NioIoHandler.newFactory());
+            THREADS,
+            EssentialThreads.current().watching(new DefaultThreadFactory("controller-link", true)),
+            NioIoHandler.newFactory());
 
     NettyTransport(LinkSettings settings, AddressResolverGroup<?> resolver) {
         this.resolver = resolver;

@@ -2,6 +2,7 @@ package io.regent.controller.loop;
 
 import io.regent.controller.ControllerResponse;
 import io.regent.controller.Event;
+import io.regent.controller.threads.EssentialThreads;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -66,8 +67,18 @@ public final class ControllerNode implements AutoCloseable {
         @Override
         public void after(long delayMs, Runnable task) {
             if (!closed) {
-                var unused = clock.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+                var unused = clock.schedule(() -> runTimer(task), delayMs, TimeUnit.MILLISECONDS);
             }
+        }
+    }
+
+    /** The executor would keep a failure in a future that nobody reads. */
+    private static void runTimer(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            EssentialThreads.taskFailed(e);
+            LOG.error("A timer of the controller failed", e);
         }
     }
 
@@ -78,6 +89,7 @@ public final class ControllerNode implements AutoCloseable {
 
     /** Starts the loop, which runs for controller as soon as there is a ZooKeeper session. */
     public void start() {
+        EssentialThreads.current().watch(thread, () -> !closed);
         thread.start();
         loop.start();
     }
@@ -161,6 +173,7 @@ public final class ControllerNode implements AutoCloseable {
         try {
             loop.failed(cause);
         } catch (Throwable e) {
+            EssentialThreads.taskFailed(e);
             LOG.error("The term could not be ended cleanly", e);
         }
     }

@@ -5,6 +5,7 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -92,6 +93,7 @@ public final class LogCleaner {
                 .mapToObj(i ->
                         Thread.ofPlatform().name("log-cleaner-" + i).daemon().start(() -> work(present)))
                 .toList();
+        workers.forEach(worker -> EssentialThreads.current().watch(worker, () -> !present.isOver()));
         threads.addAll(workers);
         metrics.show(
                 workers, directories.live().stream().map(LogDirectory::path).toList(), uncleanable.values());

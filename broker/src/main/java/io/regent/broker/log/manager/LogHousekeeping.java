@@ -8,6 +8,7 @@ import io.regent.broker.log.cleaner.LogCleaner;
 import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.controller.threads.EssentialThreads;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
@@ -53,6 +54,7 @@ final class LogHousekeeping {
     void start(LogDirFailureListener listener) {
         failureWatch =
                 Thread.ofPlatform().daemon().name("log-dir-failure-watch").start(() -> watchFailures(listener));
+        EssentialThreads.current().watch(failureWatch);
         LogManagerSettings.Intervals intervals = settings.intervals();
         every("log-retention", this::deleteOldSegments, intervals.retentionCheckMs());
         every("log-flush", this::flushDirty, intervals.flushCheckMs());

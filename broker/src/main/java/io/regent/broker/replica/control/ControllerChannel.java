@@ -3,6 +3,7 @@ package io.regent.broker.replica.control;
 import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.fetcher.BlockingSender;
 import io.regent.broker.replica.fetcher.WakeUp;
+import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -73,6 +74,7 @@ public final class ControllerChannel implements AutoCloseable {
     }
 
     public void start() {
+        EssentialThreads.current().watch(thread);
         thread.start();
     }
 

@@ -6,6 +6,7 @@ import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.ReplicaSettings;
+import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -94,6 +95,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
 
         this.thread = new Thread(this, name);
         thread.setDaemon(true);
+        EssentialThreads.current().watch(thread, () -> !closed);
     }
 
     /** Creates and starts fetcher threads. */

@@ -28,12 +28,17 @@ final class Node {
     }
 
     boolean isDown() {
-        return server.isEmpty();
+        return live().isEmpty();
+    }
+
+    /** The broker, unless it was killed or has stopped by itself. */
+    private Optional<BrokerServer> live() {
+        return server.filter(broker -> broker.failure().isEmpty());
     }
 
     /** The broker, unless it is down or hangs. */
     Optional<BrokerServer> answering() {
-        return hangs ? Optional.empty() : server;
+        return hangs ? Optional.empty() : live();
     }
 
     /** Starts the broker, or ends its hang. */
@@ -46,9 +51,10 @@ final class Node {
         if (closed) {
             throw new IllegalStateException("the cluster is closed");
         }
-        if (server.isPresent()) {
+        if (live().isPresent()) {
             throw new IllegalStateException("broker " + id + " runs already");
         }
+        server.ifPresent(BrokerServer::awaitTermination);
         try {
             server = Optional.of(BrokerServer.start(BrokerConfig.fromMap(properties)));
         } catch (ConfigException e) {

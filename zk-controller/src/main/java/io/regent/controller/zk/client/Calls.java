@@ -1,6 +1,7 @@
 package io.regent.controller.zk.client;
 
 import com.google.common.collect.Lists;
+import io.regent.controller.threads.EssentialThreads;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class Calls {
                     onFailure.accept(ZkFailure.of(thrown));
                 }
             } catch (Throwable e) {
+                EssentialThreads.taskFailed(e);
                 LOG.error("Handling the reply of ZooKeeper failed", e);
             }
         });

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.client;
 
+import io.regent.controller.threads.EssentialThreads;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,7 @@ final class ExecutorThread implements SessionThread, AutoCloseable {
         try {
             task.run();
         } catch (Throwable e) {
+            EssentialThreads.taskFailed(e);
             LOG.error("A task on the ZooKeeper session's thread failed", e);
         }
     }

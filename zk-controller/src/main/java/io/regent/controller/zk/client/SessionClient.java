@@ -1,5 +1,6 @@
 package io.regent.controller.zk.client;
 
+import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import org.apache.jute.InputArchive;
 import org.apache.jute.OutputArchive;
@@ -19,6 +20,8 @@ final class SessionClient extends ZooKeeper {
 
     static final byte[] NO_PASSWORD = new byte[16];
 
+    private volatile boolean ending;
+
     /**
      * Opens a client for a session. ZooKeeper decides whether it still exists.
      *
@@ -36,6 +39,11 @@ final class SessionClient extends ZooKeeper {
                 false,
                 servers,
                 new PlainClientConfig());
+        // The client names its send and event threads after the thread that creates it. They end with the session.
+        EssentialThreads.current()
+                .watchStarted(
+                        Thread.currentThread().getName() + "-",
+                        () -> !ending && getState().isAlive());
     }
 
     Servers servers() {
@@ -47,7 +55,14 @@ final class SessionClient extends ZooKeeper {
      * second at most.
      */
     void abandonSession() {
+        ending = true;
         cnxn.disconnect();
+    }
+
+    @Override
+    public synchronized void close() throws InterruptedException {
+        ending = true;
+        super.close();
     }
 
     /**

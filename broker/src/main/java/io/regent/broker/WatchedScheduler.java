@@ -1,0 +1,26 @@
+package io.regent.broker;
+
+import io.regent.controller.threads.EssentialThreads;
+import java.util.concurrent.ScheduledFuture;
+import org.apache.kafka.server.util.KafkaScheduler;
+
+/**
+ * Kafka's scheduler, with all periodic tasks watched. It logs what a task throws and repeats the task; but when there is no memory
+ * for logging, the task silently never runs again. Thread-safe.
+ */
+final class WatchedScheduler extends KafkaScheduler {
+    private final EssentialThreads essential = EssentialThreads.current();
+
+    WatchedScheduler(int threads) {
+        super(threads);
+    }
+
+    @Override
+    public ScheduledFuture<?> schedule(String name, Runnable task, long delayMs, long periodMs) {
+        ScheduledFuture<?> scheduled = super.schedule(name, task, delayMs, periodMs);
+        if (periodMs > 0) {
+            essential.watchPeriodic(name, scheduled);
+        }
+        return scheduled;
+    }
+}

@@ -1,5 +1,6 @@
 package io.regent.broker.txn;
 
+import io.regent.broker.replica.MonotonicTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
 
 /**
@@ -68,7 +70,7 @@ final class BrokerLink implements AutoCloseable {
             all = List.copyOf(connections.values());
         }
         all.forEach(LinkConnection::stop);
-        Timer timer = MonotonicTime.INSTANCE.timer(CLOSE_TIMEOUT_MS);
+        Timer timer = new MonotonicTime(Time.SYSTEM).timer(CLOSE_TIMEOUT_MS);
         for (LinkConnection connection : all) {
             timer.update();
             connection.awaitStopped(Duration.ofMillis(timer.remainingMs()));

@@ -1,5 +1,6 @@
 package io.regent.broker.txn;
 
+import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.fetcher.PeerClients;
 import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkConnection {
     private static final Logger LOG = LoggerFactory.getLogger(LinkConnection.class);
-    private static final Time TIME = MonotonicTime.INSTANCE;
+    private static final Time TIME = new MonotonicTime(Time.SYSTEM);
     private static final long RECONNECT_BACKOFF_MS = 50;
 
     private record Outgoing(

@@ -2,6 +2,7 @@ package io.regent.broker.txn;
 
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.PartitionListener;
 import io.regent.broker.replica.control.LeadershipListener;
 import io.regent.broker.replica.control.ReplicaManager;
@@ -112,7 +113,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
                         this::sendMarkers,
                         environment.producerIds()::next,
                         Time.SYSTEM::milliseconds,
-                        MonotonicTime.INSTANCE::milliseconds,
+                        new MonotonicTime(Time.SYSTEM)::milliseconds,
                         inbox::add));
         this.metrics = new TransactionMetrics(coordinator);
         this.requests = new TransactionRequests(

@@ -21,7 +21,7 @@ import io.regent.broker.plugin.SecurityProviders;
 import io.regent.broker.plugin.YammerReporters;
 import io.regent.broker.quota.CallbackMetadata;
 import io.regent.broker.quota.ClientQuotas;
-import io.regent.broker.quota.SteadyTime;
+import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.AlterPartitionSender;
@@ -78,7 +78,10 @@ final class BrokerAssembly {
     private final Consumer<String> end;
     private final MetadataCache metadata;
     private final StoppableClock clock = new StoppableClock();
-    private final Time sensorClock = new SteadyTime(Time.SYSTEM);
+
+    /** If the wall clock were set back, the windows of rates would not end, and clients within their quotas would be throttled. */
+    private final Time sensorClock = new MonotonicTime(Time.SYSTEM);
+
     private volatile boolean cutOff;
 
     private RequestServer server;

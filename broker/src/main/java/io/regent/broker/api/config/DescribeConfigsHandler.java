@@ -8,12 +8,14 @@ import io.regent.broker.network.RequestHandler;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -51,9 +53,11 @@ public final class DescribeConfigsHandler implements RequestHandler {
     @Override
     public void handle(Request request) {
         DescribeConfigsRequest body = request.body(DescribeConfigsRequest.class);
-        List<CompletableFuture<DescribeConfigsResult>> results = body.data().resources().stream()
-                .map(resource -> describe(
-                        resource, body.data().includeSynonyms(), body.data().includeDocumentation()))
+        DescribeConfigsRequestData data = body.data();
+        SharedEntries<DescribeConfigsResourceResult> ofTopics =
+                new SharedEntries<>(overrides -> trimmed(entries.ofTopic(overrides), data));
+        List<CompletableFuture<DescribeConfigsResult>> results = data.resources().stream()
+                .map(resource -> describe(resource, data, ofTopics))
                 .toList();
         Responses.sendWhenDone(
                 CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)),
@@ -64,43 +68,42 @@ public final class DescribeConfigsHandler implements RequestHandler {
     }
 
     private CompletableFuture<DescribeConfigsResult> describe(
-            DescribeConfigsResource resource, boolean synonyms, boolean documentation) {
+            DescribeConfigsResource resource,
+            DescribeConfigsRequestData request,
+            SharedEntries<DescribeConfigsResourceResult> ofTopics) {
         CompletableFuture<List<DescribeConfigsResourceResult>> described;
         try {
-            described = entries(resource);
+            described = entries(resource, request, ofTopics);
         } catch (ApiException refused) {
             described = CompletableFuture.failedFuture(refused);
         }
         return described
-                .thenApply(all -> {
-                    List<DescribeConfigsResourceResult> wanted = all.stream()
-                            .filter(entry -> isWanted(entry, resource))
-                            .toList();
-                    wanted.forEach(entry -> trim(entry, synonyms, documentation));
-                    return new DescribeConfigsResult().setConfigs(wanted);
-                })
+                .thenApply(all -> new DescribeConfigsResult().setConfigs(wanted(all, resource.configurationKeys())))
                 .exceptionally(DescribeConfigsHandler::erroneous)
                 .thenApply(result ->
                         result.setResourceName(resource.resourceName()).setResourceType(resource.resourceType()));
     }
 
-    private CompletableFuture<List<DescribeConfigsResourceResult>> entries(DescribeConfigsResource resource) {
+    private CompletableFuture<List<DescribeConfigsResourceResult>> entries(
+            DescribeConfigsResource resource,
+            DescribeConfigsRequestData request,
+            SharedEntries<DescribeConfigsResourceResult> ofTopics) {
         String name = resource.resourceName();
         ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
         return switch (type) {
-            case TOPIC -> ofTopic(name);
-            case BROKER -> CompletableFuture.completedFuture(ofBroker(name));
-            case BROKER_LOGGER -> CompletableFuture.completedFuture(ofLoggers(name));
+            case TOPIC -> overridesOf(name).thenApply(ofTopics::of);
+            case BROKER -> CompletableFuture.completedFuture(trimmed(ofBroker(name), request));
+            case BROKER_LOGGER -> CompletableFuture.completedFuture(trimmed(ofLoggers(name), request));
             default -> throw new InvalidRequestException("Unsupported resource type: " + type);
         };
     }
 
-    private CompletableFuture<List<DescribeConfigsResourceResult>> ofTopic(String name) {
+    private CompletableFuture<Map<String, String>> overridesOf(String name) {
         Topic.validate(name);
         if (!metadata.current().contains(name)) {
             throw new UnknownTopicOrPartitionException("The topic '" + name + "' does not exist.");
         }
-        return store.read(EntityType.TOPICS, name).thenApply(entries::ofTopic);
+        return store.read(EntityType.TOPICS, name);
     }
 
     /** An empty name stands for the dynamic configuration of all brokers. */
@@ -126,18 +129,25 @@ public final class DescribeConfigsHandler implements RequestHandler {
         return levels;
     }
 
-    private static boolean isWanted(DescribeConfigsResourceResult entry, DescribeConfigsResource resource) {
-        List<String> keys = resource.configurationKeys();
-        return keys == null || keys.isEmpty() || keys.contains(entry.name());
+    private static List<DescribeConfigsResourceResult> wanted(
+            List<DescribeConfigsResourceResult> all, List<String> keys) {
+        return keys == null || keys.isEmpty()
+                ? all
+                : all.stream().filter(entry -> keys.contains(entry.name())).toList();
     }
 
-    private static void trim(DescribeConfigsResourceResult entry, boolean synonyms, boolean documentation) {
-        if (!synonyms) {
-            entry.setSynonyms(List.of());
+    /** Removes from the entries what the request does not ask for, and returns them. */
+    private static List<DescribeConfigsResourceResult> trimmed(
+            List<DescribeConfigsResourceResult> all, DescribeConfigsRequestData request) {
+        for (DescribeConfigsResourceResult entry : all) {
+            if (!request.includeSynonyms()) {
+                entry.setSynonyms(List.of());
+            }
+            if (!request.includeDocumentation()) {
+                entry.setDocumentation(null);
+            }
         }
-        if (!documentation) {
-            entry.setDocumentation(null);
-        }
+        return all;
     }
 
     private static DescribeConfigsResult erroneous(Throwable failure) {

@@ -1,6 +1,7 @@
 package io.regent.broker.api.topic;
 
 import io.regent.broker.api.config.ConfigEntries;
+import io.regent.broker.api.config.SharedEntries;
 import io.regent.broker.api.config.TopicConfigs;
 import io.regent.broker.api.controller.ControllerTypes;
 import io.regent.broker.api.controller.LocalController;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaA
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
@@ -113,13 +115,15 @@ public final class CreateTopicsHandler implements RequestHandler {
 
     private CreateTopicsResponse response(ControllerResponse.TopicsCreated answer, Set<String> late) {
         CreatableTopicResultCollection results = new CreatableTopicResultCollection();
+        SharedEntries<CreatableTopicConfigs> shared = new SharedEntries<>(entries::ofNewTopic);
         for (CreatedTopic topic : answer.topics()) {
-            results.add(result(topic, late.contains(topic.name())));
+            results.add(result(topic, late.contains(topic.name()), shared));
         }
         return new CreateTopicsResponse(new CreateTopicsResponseData().setTopics(results));
     }
 
-    private CreatableTopicResult result(CreatedTopic topic, boolean late) {
+    private static CreatableTopicResult result(
+            CreatedTopic topic, boolean late, SharedEntries<CreatableTopicConfigs> shared) {
         CreatableTopicResult result =
                 new CreatableTopicResult().setName(topic.name()).setTopicId(ControllerTypes.uuid(topic.id()));
         if (!topic.outcome().isOk()) {
@@ -136,6 +140,6 @@ public final class CreateTopicsHandler implements RequestHandler {
                 .setNumPartitions(topic.assignments().size())
                 .setReplicationFactor(
                         (short) topic.assignments().get(0).replicas().size())
-                .setConfigs(entries.ofNewTopic(topic.config()));
+                .setConfigs(shared.of(topic.config()));
     }
 }

@@ -2,6 +2,7 @@ package io.regent.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.replica.MonotonicTime;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -10,7 +11,7 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.Test;
 
-class SteadyTimeTest {
+class RateLimitsTest {
     private static final class SettableTime implements Time {
         long timeOfDayMs = 1_700_000_000_000L;
         long elapsedNs;
@@ -40,7 +41,7 @@ class SteadyTimeTest {
     @Test
     void aClientWithinItsQuotaIsNotThrottledAfterTheTimeOfDayIsSetBack() {
         SettableTime system = new SettableTime();
-        Time steady = new SteadyTime(system);
+        Time steady = new MonotonicTime(system);
         MetricName rate = new MetricName("byte-rate", "Produce", "", Map.of());
         try (Metrics metrics = new Metrics(steady)) {
             RateLimits limits = new RateLimits(metrics, steady, 11, 1);

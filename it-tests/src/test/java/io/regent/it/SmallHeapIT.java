@@ -68,7 +68,7 @@ class SmallHeapIT {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile())
                 .start();
-        admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port, "request.timeout.ms", 5_000));
+        admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port));
         admin.createTopics(List.of(new NewTopic("topic", 1, (short) 1))).all().get();
         List<List<Integer>> replicas =
                 IntStream.range(0, PARTITIONS).mapToObj(i -> List.of(1)).toList();

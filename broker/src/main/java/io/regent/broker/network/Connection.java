@@ -5,10 +5,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,9 +26,12 @@ import org.slf4j.LoggerFactory;
  * <p>All state is confined to the channel's event loop; {@link #onEventLoop}, {@link #handlerReturned}, {@link #resume}
  * and {@link #drop} may be called from any thread. Reading stops while too many requests are in flight, and serializing
  * responses stops while the peer does not read, so no client can make the broker buffer without bound.
+ *
+ * <p>The end of the input does not close the connection. The requests that arrived before it are handled first, and their
+ * responses written. As in Kafka, only a response that cannot be written ends that early.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel, which channelInactive sees.
-final class Connection extends ChannelInboundHandlerAdapter implements SlowTransfers.Holder, RequestMemory.Waiter {
+final class Connection extends ChannelInboundHandlerAdapter implements SlowTransfers.Holder {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     /** A read costs the same for one byte as for thousands, so the kernel collects those of a trickling frame this long. */
@@ -45,13 +48,20 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private final TrafficLimits limits;
     private final FrameAssembler assembler;
     private final ExchangeQueue exchanges = new ExchangeQueue();
-    /** Buffers that arrived before reading stopped: one, rarely two. */
-    private final ArrayDeque<ByteBuf> unread = new ArrayDeque<>(2);
+    private final IdleTimeout idleTimeout;
 
     private ChannelHandlerContext context;
+    private MemoryTurn memoryTurn;
     private ResponseWriter responseWriter;
+    /** What is left of the last read; null when all of it is decoded. The socket is not read meanwhile. */
+    private ByteBuf unread;
+    /** What {@link ReadAhead} has counted for {@link #unread}. */
+    private int readAheadBytes;
+    /** The memory that the request being decoded will take; null between requests. */
+    private RequestMemory memory;
+
+    private boolean inputEnded;
     private boolean parked;
-    private boolean waitingForMemory;
     private int throttles;
     private boolean closing;
     private String clientId = "";
@@ -62,6 +72,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private volatile TrafficClass traffic = TrafficClass.CLIENTS;
     private volatile int queuedResponses;
     private volatile long lastReadNs = System.nanoTime();
+    private volatile boolean peerClosed;
+    private volatile long lastReadBeforeCloseNs;
 
     Connection(
             RequestDecoder decoder,
@@ -69,18 +81,35 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             RequestMetrics metrics,
             SlowTransfers transfers,
             TrafficLimits limits,
+            IdleTimeout idleTimeout,
             int maxFrameBytes) {
         this.decoder = decoder;
         this.dispatchers = dispatchers;
         this.metrics = metrics;
         this.transfers = transfers;
         this.limits = limits;
+        this.idleTimeout = idleTimeout;
         this.assembler = new FrameAssembler(maxFrameBytes);
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         this.context = added;
+        this.memoryTurn = new MemoryTurn(added.executor(), () -> run(this::decodeUnread));
+    }
+
+    /** How much the next read from the socket may take; see {@link LimitedReads}. */
+    int maxReadBytes() {
+        if (closing || (wantsBytes() && hasMemory())) {
+            return dispatchers.readAhead().maxReadBytes(assembler.missingBytes());
+        }
+        context.channel().config().setAutoRead(false);
+        peerIs(PeerState.of(context.channel()));
+        return 0;
+    }
+
+    private boolean wantsBytes() {
+        return unread == null && !inputEnded && throttles == 0 && !exchanges.isFull() && !memoryTurn.isWaiting();
     }
 
     @Override
@@ -91,7 +120,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             return;
         }
         lastReadNs = System.nanoTime();
-        unread.addLast(bytes);
+        unread = bytes;
         decodeUnread();
         if (assembler.trickles()) {
             throttle(TRICKLE_PAUSE_MS);
@@ -100,52 +129,48 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     /** Decodes requests as far as the limits allow; reads from the socket again once all received bytes are decoded. */
     private void decodeUnread() {
+        if (closing) {
+            return;
+        }
         try {
-            while (!unread.isEmpty() && canTakeRequest()) {
-                ByteBuffer frame = assembler.next(unread.peekFirst());
+            while (unread != null && canTakeRequest()) {
+                ByteBuffer frame = assembler.next(unread);
                 if (frame != null) {
-                    receive(frame, unread.peekFirst());
-                } else {
-                    assembler.apiKey().ifPresent(key -> classify(key, assembler.announcedBytes()));
+                    receive(frame, unread);
                 }
-                if (!unread.peekFirst().isReadable()) {
-                    unread.removeFirst().release();
+                if (!unread.isReadable()) {
+                    releaseUnread();
                 }
             }
         } catch (InvalidReceiveException | InvalidRequestException e) {
-            refuse(e.getMessage());
-            return;
+            LOG.info("Closing connection {}: {}", decoder.connectionId(), e.getMessage());
+            inputEnded = true;
+            releaseUnread();
         }
+        if (inputEnded && unread == null) {
+            discardIncompleteRequest();
+        }
+        countReadAhead();
         countTransfer();
-        context.channel()
-                .config()
-                .setAutoRead(unread.isEmpty() && throttles == 0 && !exchanges.isFull() && !waitingForMemory);
+        context.channel().config().setAutoRead(wantsBytes());
         dispatchNext();
+        closeIfDone();
     }
 
     private boolean canTakeRequest() {
-        return throttles == 0 && exchanges.acceptsNext() && hasMemory();
-    }
-
-    /** False while request memory is full and this connection already holds a large part; it is resumed later. */
-    private boolean hasMemory() {
-        RequestMemory memory = dispatchers.of(traffic).memory();
-        long own = (long) exchanges.unhandledBytes() + assembler.bufferedBytes();
-        if (!waitingForMemory && own >= RequestMemory.ALWAYS_ALLOWED_BYTES && memory.isFull()) {
-            waitingForMemory = true;
-            memory.await(this);
+        if (throttles > 0 || !exchanges.acceptsNext() || (parked && memory == null)) {
+            return false;
         }
-        return !waitingForMemory;
+        assembler.apiKey(unread).ifPresent(key -> classify(key, assembler.announcedBytes()));
+        return hasMemory();
     }
 
-    @Override
-    public void memoryAvailable() {
-        laterOnEventLoop(() -> {
-            waitingForMemory = false;
-            if (!closing) {
-                decodeUnread();
-            }
-        });
+    /** False while the memory for the request being decoded is full; {@link #decodeUnread} runs when it has its turn. */
+    private boolean hasMemory() {
+        int bytes = assembler.announcedBytes();
+        return memory == null
+                || (long) exchanges.unhandledBytes() + bytes <= ReadAhead.ALWAYS_ALLOWED_BYTES
+                || memoryTurn.admits(memory, bytes);
     }
 
     private void receive(ByteBuffer frame, ByteBuf behind) {
@@ -156,24 +181,33 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                 ? Math.max(sentAhead + 1, FrameAssembler.framesIn(behind, TrafficClass.BULK_FROM_SENT_AHEAD))
                 : 0;
         classify(request.header.apiKey(), frameBytes);
-        RequestDispatcher dispatcher = dispatchers.of(traffic);
-        exchanges.add(new Exchange(this, dispatcher, request, frameBytes, frame));
-        dispatcher.memory().hold(frameBytes);
+        exchanges.add(new Exchange(this, dispatchers.of(traffic), memory, request, frameBytes, frame));
+        memory.hold(frameBytes);
+        memory = null;
+        memoryTurn.end();
         transferEnded();
+        // The request may have been read long ago, and may get no response.
+        idleTimeout.resetReadTimeout();
     }
 
     /** An unfinished frame is taken to have the client id of the one before it. */
     private void classify(ApiKeys key, int frameBytes) {
         traffic = TrafficClass.of(
                 key, TrafficClass.isFromBroker(decoder.isPrivileged(), key, clientId), frameBytes, sentAhead);
+        memory = dispatchers.memory(traffic, key);
+    }
+
+    private void countReadAhead() {
+        int bytes = unread == null ? 0 : unread.capacity();
+        dispatchers.readAhead().add(bytes - readAheadBytes);
+        readAheadBytes = bytes;
     }
 
     /** Reports the memory that is held only because the peer has not sent the rest of a request, or not read a response. */
     private void countTransfer() {
         long bytes = assembler.bufferedBytes();
         if (exchanges.answeredHead() != null) {
-            bytes += exchanges.answeredBytes()
-                    + unread.stream().mapToLong(ByteBuf::capacity).sum();
+            bytes += exchanges.answeredBytes();
         }
         if (bytes < SlowTransfers.COUNTED_FROM_BYTES || closing) {
             transferEnded();
@@ -218,12 +252,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             if (!dispatchNext() && !parked) {
                 dispatcher.resumeOne();
             }
+            decodeUnread();
         });
     }
 
-    /** Any thread may call it. */
-    boolean isOpen() {
-        return context.channel().isActive();
+    /** False when the peer may have given up its requests, and sent them again elsewhere. Any thread may call it. */
+    boolean isConnected() {
+        return context.channel().isActive()
+                && !(peerClosed && PeerState.hasGivenUp(isOfBroker(), System.nanoTime() - lastReadBeforeCloseNs));
     }
 
     /** Responses that are ready and not written yet. Any thread may call it. */
@@ -265,7 +301,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     private void throttleEnded() {
         throttles--;
-        if (throttles == 0 && !closing) {
+        if (throttles == 0) {
             decodeUnread();
         }
     }
@@ -335,6 +371,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         if (wasFull && exchanges.acceptsNext()) {
             decodeUnread();
         }
+        closeIfDone();
     }
 
     /** True when the response has been written as a whole. */
@@ -368,8 +405,28 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         if (event instanceof IdleStateEvent) {
             LOG.debug("Closing connection {}: idle for connections.max.idle.ms", decoder.connectionId());
             close();
+        } else if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            peerIs(PeerState.CLOSED);
+            if (closing) {
+                closeAfterFlush();
+            } else {
+                run(this::decodeUnread);
+            }
         }
         ctx.fireUserEventTriggered(event);
+    }
+
+    private void peerIs(PeerState state) {
+        if (state != PeerState.OPEN && !peerClosed) {
+            lastReadBeforeCloseNs = lastReadNs;
+            peerClosed = true;
+        }
+        // The controller resets a connection to withdraw its request, which must not be handled after newer ones.
+        if (state == PeerState.RESET && isOfBroker()) {
+            releaseBuffers();
+            laterOnEventLoop(this::close);
+        }
     }
 
     @Override
@@ -382,9 +439,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
             LOG.debug("Connection {} failed: {}", decoder.connectionId(), cause.toString());
+            // A read has failed, and Netty reports the end of the input next.
+            peerIs(PeerState.RESET);
         } else {
-            LOG.warn("Closing connection {} after an unexpected error", decoder.connectionId(), cause);
+            closeAfterError(cause);
         }
+    }
+
+    private void closeAfterError(Throwable unexpected) {
+        LOG.warn("Closing connection {} after an unexpected error", decoder.connectionId(), unexpected);
         close();
     }
 
@@ -402,9 +465,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         });
     }
 
-    private void refuse(String reason) {
-        LOG.info("Closing connection {}: {}", decoder.connectionId(), reason);
-        closeAfterFlush();
+    private void closeIfDone() {
+        if (inputEnded && !closing && unread == null && exchanges.isEmpty()) {
+            closeAfterFlush();
+        }
     }
 
     /** Closes the connection once earlier responses are sent. */
@@ -421,11 +485,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private void releaseBuffers() {
         closing = true;
         transferEnded();
-        unread.forEach(ByteBuf::release);
-        unread.clear();
-        assembler.discard();
+        releaseUnread();
+        countReadAhead();
+        discardIncompleteRequest();
         exchanges.clear();
         responseWriter = null;
+    }
+
+    private void releaseUnread() {
+        if (unread != null) {
+            unread.release();
+            unread = null;
+        }
+    }
+
+    /** Only when no further request will be decoded. */
+    private void discardIncompleteRequest() {
+        assembler.discard();
+        memory = null;
+        memoryTurn.close();
     }
 
     /** Runs the task on the event loop, at once if this is its thread; drops it when the server is closed. */
@@ -442,7 +520,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         try {
             task.run();
         } catch (Throwable unexpected) {
-            exceptionCaught(context, unexpected);
+            closeAfterError(unexpected);
         }
     }
 

@@ -1,10 +1,13 @@
 package io.regent.broker.network;
 
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /** One dispatcher for each {@link TrafficClass}, with its share of threads and memory. Any thread may call it. */
 final class Dispatchers implements AutoCloseable {
-    /** Limits the clients' complete requests to an eighth of the heap where queued.max.request.bytes sets no limit. */
+    /** Limits complete Produce requests to an eighth of the heap where queued.max.request.bytes sets no limit. */
     private static final int REQUESTS_SHARE_OF_HEAP = 8;
 
     /** One thread by default, so that bulk requests leave the other processors alone. */
@@ -13,16 +16,24 @@ final class Dispatchers implements AutoCloseable {
     private final RequestDispatcher brokers;
     private final RequestDispatcher clients;
     private final RequestDispatcher bulk;
+    private final RequestMemory produceMemory;
+    private final Map<TrafficClass, RequestMemory> otherMemory = new EnumMap<>(TrafficClass.class);
+    private final ReadAhead readAhead;
 
     Dispatchers(RequestHandler handler, NetworkSettings settings) {
         long bytes = settings.queuedMaxRequestBytes() > 0
                 ? settings.queuedMaxRequestBytes()
                 : Runtime.getRuntime().maxMemory() / REQUESTS_SHARE_OF_HEAP;
         int requests = settings.queuedMaxRequests();
-        clients = new RequestDispatcher(TrafficClass.CLIENTS, handler, requests, new RequestMemory(bytes));
-        // These two carry no records, and need less.
-        brokers = new RequestDispatcher(TrafficClass.BROKERS, handler, requests, new RequestMemory(bytes / 2));
-        bulk = new RequestDispatcher(TrafficClass.BULK, handler, requests, new RequestMemory(bytes / 2));
+        clients = new RequestDispatcher(TrafficClass.CLIENTS, handler, requests);
+        brokers = new RequestDispatcher(TrafficClass.BROKERS, handler, requests);
+        bulk = new RequestDispatcher(TrafficClass.BULK, handler, requests);
+        produceMemory = new RequestMemory(bytes);
+        for (TrafficClass traffic : TrafficClass.values()) {
+            // Other requests carry no records, and need less.
+            otherMemory.put(traffic, new RequestMemory(Math.ceilDiv(bytes, 2)));
+        }
+        readAhead = new ReadAhead(bytes / 4);
         resize(settings.numIoThreads());
     }
 
@@ -32,6 +43,24 @@ final class Dispatchers implements AutoCloseable {
             case CLIENTS -> clients;
             case BULK -> bulk;
         };
+    }
+
+    /** Produce requests have memory of their own, so that stalled producers keep no other request from being read. */
+    RequestMemory memory(TrafficClass traffic, ApiKeys key) {
+        return key == ApiKeys.PRODUCE ? produceMemory : otherMemory.get(traffic);
+    }
+
+    ReadAhead readAhead() {
+        return readAhead;
+    }
+
+    /** Memory of all requests that are not handled yet, and of the bytes that were read behind them. */
+    long heldBytes() {
+        return produceMemory.heldBytes()
+                + otherMemory.values().stream()
+                        .mapToLong(RequestMemory::heldBytes)
+                        .sum()
+                + readAhead.heldBytes();
     }
 
     void resize(int ioThreads) {

@@ -24,6 +24,7 @@ final class Exchange implements Request.Responder {
 
     private final Connection connection;
     private final RequestDispatcher dispatcher;
+    private final RequestMemory memory;
     private final RequestContext context;
     private final int frameBytes;
     private final long receivedNs = System.nanoTime();
@@ -53,11 +54,13 @@ final class Exchange implements Request.Responder {
     Exchange(
             Connection connection,
             RequestDispatcher dispatcher,
+            RequestMemory memory,
             RequestContext context,
             int frameBytes,
             ByteBuffer body) {
         this.connection = connection;
         this.dispatcher = dispatcher;
+        this.memory = memory;
         this.context = context;
         this.frameBytes = frameBytes;
         this.body = body;
@@ -78,7 +81,7 @@ final class Exchange implements Request.Responder {
     /** Called when no thread needs the frame any more; later calls do nothing. */
     void releaseMemory() {
         if (holdsMemory.compareAndSet(true, false)) {
-            dispatcher.memory().release(frameBytes);
+            memory.release(frameBytes);
         }
     }
 
@@ -132,7 +135,7 @@ final class Exchange implements Request.Responder {
 
     @Override
     public boolean isConnected(Request asking) {
-        return connection.isOpen();
+        return connection.isConnected();
     }
 
     @Override

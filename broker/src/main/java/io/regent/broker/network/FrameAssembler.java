@@ -89,10 +89,29 @@ final class FrameAssembler {
         return size;
     }
 
-    /** The api key of the unfinished frame, if it has arrived and is one. */
-    Optional<ApiKeys> apiKey() {
-        int id = filled < Short.BYTES ? -1 : blocks.getFirst().getShort(0);
+    /** How many bytes the unfinished frame lacks; 0 until its size is known. */
+    int missingBytes() {
+        return sizeBytesSeen < SIZE_BYTES ? 0 : size - filled;
+    }
+
+    /**
+     * The api key of the frame that {@code in} begins or continues, if it has arrived and is one. It consumes only the
+     * frame's size, so that the caller can decide before any memory is taken.
+     *
+     * @throws InvalidReceiveException when the size is invalid
+     */
+    Optional<ApiKeys> apiKey(ByteBuf in) {
+        if (!readSize(in) || filled + in.readableBytes() < Short.BYTES) {
+            return Optional.empty();
+        }
+        int id = (byteAt(0, in) << Byte.SIZE) | byteAt(1, in);
         return ApiKeys.hasId(id) ? Optional.of(ApiKeys.forId(id)) : Optional.empty();
+    }
+
+    private int byteAt(int index, ByteBuf in) {
+        return index < filled
+                ? blocks.getFirst().getUnsignedByte(index)
+                : in.getUnsignedByte(in.readerIndex() + index - filled);
     }
 
     /** Whether the unfinished frame arrives a few bytes at a time. */

@@ -124,7 +124,10 @@ public final class Request {
                 : apiKey().clusterAction || TrafficClass.isFromBroker(context);
     }
 
-    /** Whether the client may still get an answer. If not, it may have sent the same again on another connection. */
+    /**
+     * Whether the client may still wait for the response. If not, it may have sent the same again on another connection.
+     * A client that closes its side directly after a request counts as connected for another second.
+     */
     public boolean isConnected() {
         return responder.isConnected(this);
     }

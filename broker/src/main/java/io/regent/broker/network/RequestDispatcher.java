@@ -28,16 +28,14 @@ final class RequestDispatcher {
 
     private final TrafficClass traffic;
     private final RequestHandler handler;
-    private final RequestMemory memory;
     private final int maxQueued;
     private final ThreadPoolExecutor threads;
     private final AtomicInteger queued = new AtomicInteger();
     private final LongAdder busyNanos = new LongAdder();
     private final Queue<Connection> parked = new ConcurrentLinkedQueue<>();
 
-    RequestDispatcher(TrafficClass traffic, RequestHandler handler, int maxQueued, RequestMemory memory) {
+    RequestDispatcher(TrafficClass traffic, RequestHandler handler, int maxQueued) {
         this.traffic = traffic;
-        this.memory = memory;
         this.handler = handler;
         this.maxQueued = maxQueued;
         this.threads = new ThreadPoolExecutor(
@@ -86,10 +84,6 @@ final class RequestDispatcher {
         while (connection != null && !connection.resume(this)) {
             connection = parked.poll();
         }
-    }
-
-    RequestMemory memory() {
-        return memory;
     }
 
     int queued() {

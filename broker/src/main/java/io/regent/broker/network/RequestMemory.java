@@ -1,29 +1,38 @@
 package io.regent.broker.network;
 
+import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the heap that received requests of one traffic class take until they are handled, so that producers cannot fill
+ * Limits the heap that complete requests of all connections take until they are handled, so that producers cannot fill
  * the heap while a disk stalls.
  *
- * <p>Any thread may call it; it never blocks. While the limit is reached, connections that already hold a large request
- * are not read. Small requests, such as heartbeats, still get through.
+ * <p>Any thread may call it; it never blocks. While the limit is reached, connections wait in the order of their arrival.
+ * Incomplete requests do not count here but in {@link SlowTransfers}: so all of this memory is released without a further
+ * read, and waiting for it cannot deadlock.
  */
 final class RequestMemory {
     /** A connection that waits for memory. */
     interface Waiter {
-        /** Called once for each {@link #await}, from any thread. */
-        void memoryAvailable();
+        /**
+         * Called once for each {@link #await}, from any thread; it must not block. The waiter must call {@link #endTurn}
+         * later, unless it returns false.
+         */
+        boolean beginTurn();
     }
 
-    /** What a connection may hold even at the limit: one socket read, which fits nearly every request but Produce. */
-    static final int ALWAYS_ALLOWED_BYTES = 1 << 16;
+    private record Waiting(Waiter waiter, int bytes) {}
 
     private final long limitBytes;
     private final AtomicLong held = new AtomicLong();
-    private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
+    /** At most one entry for each connection. */
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
+
+    /** Spares {@link #release} the lock while nobody waits. */
+    private volatile boolean contended;
+    /** The sizes of the requests that have their turn. Only as many waiters are woken as fit into the free memory. */
+    private long promisedBytes;
 
     RequestMemory(long limitBytes) {
         this.limitBytes = limitBytes;
@@ -37,27 +46,35 @@ final class RequestMemory {
         held.addAndGet(bytes);
     }
 
-    /**
-     * Wakes waiting connections only once half of the memory is free; otherwise each request would wake all of them.
-     */
     void release(int bytes) {
-        if (held.addAndGet(-bytes) <= limitBytes / 2) {
-            wakeAll();
+        held.addAndGet(-bytes);
+        if (contended) {
+            beginTurns();
         }
     }
 
-    void await(Waiter waiter) {
-        waiting.add(waiter);
-        // If memory was released just before, nobody else would wake this waiter.
-        if (held.get() <= limitBytes / 2) {
-            wakeAll();
-        }
+    /** @param bytes the size of the request that the waiter wants to read */
+    synchronized void await(Waiter waiter, int bytes) {
+        waiting.add(new Waiting(waiter, bytes));
+        // Set before the memory is looked at, so that a concurrent release cannot be missed.
+        contended = true;
+        beginTurns();
     }
 
-    private void wakeAll() {
-        for (Waiter waiter = waiting.poll(); waiter != null; waiter = waiting.poll()) {
-            waiter.memoryAvailable();
+    /** @param bytes as given to {@link #await} */
+    synchronized void endTurn(int bytes) {
+        promisedBytes -= bytes;
+        beginTurns();
+    }
+
+    private synchronized void beginTurns() {
+        while (!waiting.isEmpty() && held.get() + promisedBytes < limitBytes) {
+            Waiting next = waiting.remove();
+            if (next.waiter().beginTurn()) {
+                promisedBytes += next.bytes();
+            }
         }
+        contended = !waiting.isEmpty();
     }
 
     long heldBytes() {

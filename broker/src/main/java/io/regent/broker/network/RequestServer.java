@@ -6,7 +6,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketChannelConfig;
-import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -165,9 +164,9 @@ public final class RequestServer implements AutoCloseable {
         return allocator.metric().usedDirectMemory();
     }
 
-    /** Heap of the clients' requests that are not handled yet. */
+    /** Memory of the requests that are not handled yet, without incomplete ones. */
     long requestBytes() {
-        return dispatchers.of(TrafficClass.CLIENTS).memory().heldBytes();
+        return dispatchers.heldBytes();
     }
 
     private Channel listeningSocket(ListenerName name) {
@@ -191,15 +190,17 @@ public final class RequestServer implements AutoCloseable {
         InetAddress peer = channel.remoteAddress().getAddress();
         Connection connection;
         try {
+            IdleTimeout idleTimeout = new IdleTimeout(settings.connectionsMaxIdleMs());
             connection = new Connection(
                     decoder(listener, channel),
                     dispatchers,
                     metrics,
                     transfers,
                     limits,
+                    idleTimeout,
                     settings.socketRequestMaxBytes());
-            configure(channel);
-            channel.pipeline().addLast(connection);
+            configure(channel.config(), connection);
+            channel.pipeline().addLast(idleTimeout, connection);
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("Closing a new connection from {}: {}", peer, e.toString());
             Acceptor.close(channel);
@@ -212,18 +213,15 @@ public final class RequestServer implements AutoCloseable {
         connections.closeBeyond(settings.connectionLimits().maxConnections());
     }
 
-    private void configure(SocketChannel channel) {
-        SocketChannelConfig config = channel.config();
+    private void configure(SocketChannelConfig config, Connection connection) {
         config.setTcpNoDelay(true)
                 .setKeepAlive(true)
+                .setAllowHalfClosure(true)
                 .setAllocator(allocator)
+                .setRecvByteBufAllocator(new LimitedReads(connection::maxReadBytes))
                 .setMessageSizeEstimator(OutboundSizeEstimator.ESTIMATOR);
         if (settings.socketSendBufferBytes() > 0) {
             config.setSendBufferSize(settings.socketSendBufferBytes());
-        }
-        if (settings.connectionsMaxIdleMs() > 0) {
-            channel.pipeline()
-                    .addLast(new IdleStateHandler(true, 0, 0, settings.connectionsMaxIdleMs(), TimeUnit.MILLISECONDS));
         }
     }
 

@@ -3,7 +3,6 @@ package io.regent.broker.network;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -21,6 +20,6 @@ record SocketTransport(String name, Supplier<IoHandlerFactory> ioHandlers, Suppl
     }
 
     static SocketTransport epoll() {
-        return new SocketTransport("epoll", EpollIoHandler::newFactory, EpollServerSocketChannel::new);
+        return new SocketTransport("epoll", ResumableEpoll::newFactory, EpollServerSocketChannel::new);
     }
 }

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -38,6 +39,12 @@ public final class TestClient implements AutoCloseable {
         out = new DataOutputStream(socket.getOutputStream());
     }
 
+    /** Waits this long for each response. */
+    public TestClient withTimeout(Duration timeout) throws IOException {
+        socket.setSoTimeout((int) timeout.toMillis());
+        return this;
+    }
+
     public RequestHeader send(AbstractRequest request, int correlationId) throws IOException {
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), CLIENT_ID, correlationId);
         sendFrame(request.serializeWithHeader(header));
@@ -45,7 +52,7 @@ public final class TestClient implements AutoCloseable {
     }
 
     /** A request with its size, so many times. */
-    static byte[] framed(AbstractRequest request, RequestHeader header, int times) {
+    public static byte[] framed(AbstractRequest request, RequestHeader header, int times) {
         ByteBuffer frame = request.serializeWithHeader(header);
         ByteBuffer all = ByteBuffer.allocate(times * (Integer.BYTES + frame.remaining()));
         while (all.hasRemaining()) {
@@ -61,7 +68,7 @@ public final class TestClient implements AutoCloseable {
         sendRaw(bytes);
     }
 
-    void sendRaw(byte[] bytes) throws IOException {
+    public void sendRaw(byte[] bytes) throws IOException {
         out.write(bytes);
         out.flush();
     }
@@ -73,12 +80,26 @@ public final class TestClient implements AutoCloseable {
     }
 
     /** Fails when the next response does not belong to this request. */
-    AbstractResponse receive(RequestHeader header) throws IOException {
+    public AbstractResponse receive(RequestHeader header) throws IOException {
         return AbstractResponse.parseResponse(receiveFrame(), header);
     }
 
     public AbstractResponse call(AbstractRequest request, int correlationId) throws IOException {
         return receive(send(request, correlationId));
+    }
+
+    void skip(int bytes) throws IOException {
+        in.skipNBytes(bytes);
+    }
+
+    void shutdownOutput() throws IOException {
+        socket.shutdownOutput();
+    }
+
+    /** Closes as the kernel does for a client that has unread responses. */
+    void reset() throws IOException {
+        socket.setSoLinger(true, 0);
+        socket.close();
     }
 
     /** Waits for the server to close; false when bytes came instead. */

@@ -1,14 +1,19 @@
 package io.regent.broker.network;
 
+import io.netty.channel.epoll.Epoll;
 import io.regent.broker.BrokerConfig;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.network.ListenerName;
+import org.junit.jupiter.api.Assumptions;
 
 /** A request server on a free loopback port, for one test. */
 public final class TestServer implements AutoCloseable {
+    private static final long TRANSFER_BYTES = 64 << 20;
+
+    private final SlowTransfers transfers = new SlowTransfers(TRANSFER_BYTES);
     private final RequestServer server;
 
     TestServer(SocketTransport transport, RequestHandler handler, Map<String, String> overrides) {
@@ -16,7 +21,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     TestServer(SocketTransport transport, RequestHandler handler, Map<String, String> overrides, TrafficLimits limits) {
-        server = new RequestServer(config(overrides), transport);
+        server = new RequestServer(config(overrides), transport, transfers);
         server.limitTraffic(limits);
         server.bind();
         server.serve(handler);
@@ -28,6 +33,11 @@ public final class TestServer implements AutoCloseable {
 
     static Stream<SocketTransport> transports() {
         return Stream.of(SocketTransport.NIO, SocketTransport.preferred()).distinct();
+    }
+
+    static SocketTransport epollOrSkip() {
+        Assumptions.assumeTrue(Epoll.isAvailable(), "no epoll on this system");
+        return SocketTransport.epoll();
     }
 
     /** Settings of a server on a free loopback port, with {@code overrides} by Kafka's keys. */
@@ -52,6 +62,14 @@ public final class TestServer implements AutoCloseable {
 
     long requestBytes() {
         return server.requestBytes();
+    }
+
+    long transferBytes() {
+        return transfers.totalBytes();
+    }
+
+    int connections() {
+        return server.connections(new ListenerName("PLAINTEXT"));
     }
 
     TestClient connect() throws IOException {

@@ -1,0 +1,58 @@
+package io.regent.broker.network;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.util.UncheckedBooleanSupplier;
+import java.util.function.IntSupplier;
+
+/**
+ * Lets a connection limit each read from its socket, down to nothing. Confined to the connection's event loop.
+ *
+ * <p>Switching auto-read off is not enough: once the peer has closed, Netty's native transport reads the socket to its
+ * end regardless. With this limit the bytes stay in the kernel until the connection can take them.
+ */
+final class LimitedReads extends AdaptiveRecvByteBufAllocator {
+    /** Reads from one socket before the next one has its turn; Netty's default for sockets. */
+    private static final int MAX_READS_IN_A_ROW = 16;
+
+    private final IntSupplier maxBytes;
+
+    /** @param maxBytes called before each read; whoever returns 0 must have switched auto-read off */
+    LimitedReads(IntSupplier maxBytes) {
+        this.maxBytes = maxBytes;
+        maxMessagesPerRead(MAX_READS_IN_A_ROW);
+    }
+
+    @Override
+    public ExtendedHandle newHandle() {
+        return new LimitedHandle((ExtendedHandle) super.newHandle());
+    }
+
+    private final class LimitedHandle extends DelegatingHandle implements ExtendedHandle {
+        private boolean skipped;
+
+        LimitedHandle(ExtendedHandle adaptive) {
+            super(adaptive);
+        }
+
+        @Override
+        public ByteBuf allocate(ByteBufAllocator allocator) {
+            int bytes = Math.min(guess(), maxBytes.getAsInt());
+            skipped = bytes == 0;
+            return skipped ? Unpooled.EMPTY_BUFFER : allocator.ioBuffer(bytes);
+        }
+
+        /** The native transport reports a read into an empty buffer as the end of the stream. */
+        @Override
+        public int lastBytesRead() {
+            return skipped ? 0 : super.lastBytesRead();
+        }
+
+        @Override
+        public boolean continueReading(UncheckedBooleanSupplier maybeMoreData) {
+            return ((ExtendedHandle) delegate()).continueReading(maybeMoreData);
+        }
+    }
+}

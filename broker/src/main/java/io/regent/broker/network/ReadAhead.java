@@ -1,0 +1,41 @@
+package io.regent.broker.network;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the direct memory of bytes that all connections together have read and cannot decode yet, because they are
+ * throttled, wait for memory, or have an earlier request in flight.
+ *
+ * <p>Any thread may call it. Nobody waits for this memory: at the limit, reads stop at the end of a request, which only
+ * takes more system calls.
+ */
+final class ReadAhead {
+    /**
+     * What each connection may hold beyond all limits, once as unread bytes and once as requests. It is less than the
+     * connection itself costs, and fits a heartbeat or the first request of a broker.
+     */
+    static final int ALWAYS_ALLOWED_BYTES = 1024;
+
+    private final long limitBytes;
+    private final AtomicLong held = new AtomicLong();
+
+    ReadAhead(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    /** @param missingBytes what the connection's incomplete request lacks; 0 between requests */
+    int maxReadBytes(int missingBytes) {
+        return held.get() < limitBytes ? Integer.MAX_VALUE : Math.max(missingBytes, ALWAYS_ALLOWED_BYTES);
+    }
+
+    /** @param bytes negative to release them */
+    void add(int bytes) {
+        if (bytes != 0) {
+            held.addAndGet(bytes);
+        }
+    }
+
+    long heldBytes() {
+        return held.get();
+    }
+}

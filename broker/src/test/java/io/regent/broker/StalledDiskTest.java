@@ -1,0 +1,186 @@
+package io.regent.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.network.TestClient;
+import io.regent.testing.TestPorts;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A broker process with a heap of 256 MB, whose log takes no writes for 12 s while producers keep sending. */
+@Tag("long")
+class StalledDiskTest {
+    private static final TopicPartition PARTITION = new TopicPartition("events", 0);
+    private static final Duration STALL = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int IN_FLIGHT = 5;
+    private static final String STALLED = "The log is stalled";
+
+    @TempDir
+    Path dir;
+
+    @ParameterizedTest
+    @CsvSource({"3600, 16384, -1", "3600, 16384, 0", "1000, 200000, -1", "300, 1000000, -1"})
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void allProducersAreServedAfterTheStall(int producers, int recordBytes, short acks) throws Exception {
+        int port = TestPorts.next();
+        Path output = dir.resolve("broker.out");
+        List<TestClient> clients = new ArrayList<>();
+        try (TestCluster cluster = new TestCluster(dir)) {
+            Process broker = startBroker(cluster, port, output);
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port));
+                    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 1)))
+                        .all()
+                        .get();
+                await().atMost(TIMEOUT).ignoreExceptions().until(() -> endOffset(admin) == 0);
+                while (clients.size() < producers) {
+                    clients.add(new TestClient(port).withTimeout(TIMEOUT));
+                }
+                broker.getOutputStream().write('\n');
+                broker.getOutputStream().flush();
+                await().atMost(TIMEOUT).until(() -> Files.readString(output).contains(STALLED));
+
+                ProduceRequest request = produce(recordBytes, acks);
+                RequestHeader header = new RequestHeader(ApiKeys.PRODUCE, request.version(), "producer", 0);
+                byte[] frame = TestClient.framed(request, header, 1);
+                List<Future<Void>> outcomes = threads.invokeAll(clients.stream()
+                        .<Callable<Void>>map(client -> () -> sendAndReceive(client, frame, header, acks))
+                        .toList());
+
+                assertThat(outcomes.stream()
+                                .filter(outcome -> outcome.state() == Future.State.FAILED)
+                                .map(outcome -> outcome.exceptionNow().toString()))
+                        .isEmpty();
+                await().atMost(TIMEOUT).until(() -> endOffset(admin) == (long) producers * IN_FLIGHT);
+                assertThat(broker.isAlive()).isTrue();
+            } finally {
+                broker.destroyForcibly().waitFor();
+                for (TestClient client : clients) {
+                    client.close();
+                }
+                Files.readAllLines(output).stream().limit(20).forEach(System.out::println);
+            }
+        }
+    }
+
+    /** A producer without acks closes at once, so that the broker holds closed connections during the stall. */
+    private static Void sendAndReceive(TestClient client, byte[] frame, RequestHeader header, short acks)
+            throws IOException {
+        try (client) {
+            for (int i = 0; i < IN_FLIGHT; i++) {
+                client.sendRaw(frame);
+            }
+            for (int i = 0; acks != 0 && i < IN_FLIGHT; i++) {
+                assertThat(client.receive(header).errorCounts()).containsOnlyKeys(Errors.NONE);
+            }
+        }
+        return null;
+    }
+
+    private static long endOffset(Admin admin) throws Exception {
+        return admin.listOffsets(Map.of(PARTITION, OffsetSpec.latest()))
+                .partitionResult(PARTITION)
+                .get()
+                .offset();
+    }
+
+    private static ProduceRequest produce(int recordBytes, short acks) {
+        MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[recordBytes]));
+        ProduceRequestData data = new ProduceRequestData().setAcks(acks).setTimeoutMs((int) TIMEOUT.toMillis());
+        data.topicData()
+                .add(new TopicProduceData()
+                        .setName(PARTITION.topic())
+                        .setPartitionData(List.of(new PartitionProduceData().setRecords(records))));
+        return ProduceRequest.forCurrentMagic(data).build();
+    }
+
+    private Process startBroker(TestCluster cluster, int port, Path output) throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx256m",
+                        "-XX:+UseG1GC",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        StallingBroker.class.getName(),
+                        cluster.zooKeeperConnect(),
+                        Integer.toString(port),
+                        cluster.logs(1).toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+    }
+
+    /** A broker that holds the lock of its log, as a write to a stalled disk does, when a byte arrives on its input. */
+    static final class StallingBroker {
+        private StallingBroker() {}
+
+        public static void main(String[] args) throws Exception {
+            BrokerServer broker = BrokerServer.start(BrokerConfig.fromMap(Map.of(
+                    "broker.id",
+                    "1",
+                    "zookeeper.connect",
+                    args[0],
+                    "listeners",
+                    "PLAINTEXT://127.0.0.1:" + args[1],
+                    "log.dirs",
+                    args[2],
+                    "socket.listen.backlog.size",
+                    "4096")));
+            while (System.in.read() >= 0) {
+                LogManager logs = (LogManager) field(field(broker, "assembly"), "logs");
+                synchronized (field(logs.getLog(PARTITION).orElseThrow(), "lock")) {
+                    System.out.println(STALLED);
+                    Thread.sleep(STALL);
+                    System.gc();
+                    long heapBytes = ManagementFactory.getMemoryMXBean()
+                            .getHeapMemoryUsage()
+                            .getUsed();
+                    System.out.println("Live heap at the end of the stall: " + (heapBytes >> 20) + " MB");
+                }
+            }
+            Runtime.getRuntime().halt(0);
+        }
+
+        private static Object field(Object owner, String name) throws ReflectiveOperationException {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        }
+    }
+}

@@ -44,7 +44,7 @@ final class DuplicateSearch {
                 continue;
             }
             for (RecordBatch batch : segment.log().batchesFrom(start.position)) {
-                if (batch.baseOffset() >= end) {
+                if (batch.lastOffset() >= end) {
                     return Optional.empty();
                 }
                 if (isSame(sent, batch)) {

@@ -13,13 +13,17 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
  *
  * <p>A crash loses only epochs that are not needed: those of records above the recovery point, which recovery reads
  * from the records again, and those without a record, of which no follower can have one. Therefore the recovery point
- * moves only after {@link #flushPending}. Any thread may call it; it never writes an older list over a newer one.
+ * moves only after {@link #flushPending}. The file may also still have epochs that a truncation removed. They begin at or above the
+ * recovery point, where recovery trusts only the records.
+ *
+ * <p>Any thread may call it; it never writes an older list over a newer one.
  */
 final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     /** A broker that becomes leader of many partitions is busy just then, and more epochs may follow soon. */
     static final long DELAY_MS = 1_000;
 
     private final LogEnvironment environment;
+    private final String logDir;
     private final String taskName;
     private final Object writing = new Object();
 
@@ -33,6 +37,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     EpochCheckpoint(File dir, LogEnvironment environment) throws IOException {
         super(newFile(dir), environment.failures());
         this.environment = environment;
+        this.logDir = dir.getParent();
         this.taskName = "leader-epochs-" + dir.getName();
         this.target = new LeaderEpochCheckpointFile(newFile(dir), environment.failures());
     }
@@ -50,7 +55,13 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
             }
             scheduled = true;
         }
-        environment.later(taskName, this::flushPending, DELAY_MS);
+        environment.later(taskName, this::flushUnlessOffline, DELAY_MS);
+    }
+
+    private void flushUnlessOffline() {
+        if (!environment.failures().hasOfflineLogDir(logDir)) {
+            flushPending();
+        }
     }
 
     @Override

@@ -3,10 +3,8 @@ package io.regent.broker.log;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.record.LegacyRecord;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.common.record.Records;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
@@ -15,11 +13,6 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * entries for. Pure functions.
  */
 final class FetchedRecordsSplitter {
-    private static final int SMALLEST_BATCH = Records.LOG_OVERHEAD + LegacyRecord.RECORD_OVERHEAD_V0;
-
-    /** An entry of a time index, the larger of the two. */
-    private static final int INDEX_ENTRY_BYTES = 12;
-
     private FetchedRecordsSplitter() {}
 
     /** The records in order; a batch that is too long by itself is a piece of its own. */
@@ -43,18 +36,7 @@ final class FetchedRecordsSplitter {
     }
 
     private static int limit(LogConfig config) {
-        int indexEntries = config.maxIndexSize / INDEX_ENTRY_BYTES;
-        return (int) Math.min(config.segmentSize, Math.max(0, indexEntries - 1L) * bytesPerEntry(config));
-    }
-
-    /** How many index entries an append of so many bytes may need. */
-    static int indexEntries(MemoryRecords records, LogConfig config) {
-        boolean isOneBatch = records.firstBatchSize() == records.sizeInBytes();
-        return isOneBatch ? 1 : 1 + records.sizeInBytes() / bytesPerEntry(config);
-    }
-
-    private static int bytesPerEntry(LogConfig config) {
-        return (int) Math.min(Integer.MAX_VALUE, Math.max(config.indexInterval, SMALLEST_BATCH - 1L) + 1L);
+        return (int) Math.min(config.segmentSize, IndexRoom.recordBytesFor(config.maxIndexSize, config.indexInterval));
     }
 
     private static MemoryRecords slice(MemoryRecords records, int from, int to) {

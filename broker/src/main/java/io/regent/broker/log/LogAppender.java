@@ -11,7 +11,6 @@ import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.TimestampType;
-import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.PrimitiveRef;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.record.BrokerCompressionType;
@@ -114,7 +113,7 @@ final class LogAppender {
                 MetadataVersion.latestProduction());
         try {
             return validator.validateMessagesAndAssignOffsets(
-                    offset, store.environment().refusals(), BufferSupplier.NO_CACHING);
+                    offset, store.environment().refusals(), DecompressionBuffers.SHARED);
         } catch (ApiException | RecordValidationException e) {
             throw e;
         } catch (RuntimeException | Error e) {
@@ -225,7 +224,8 @@ final class LogAppender {
                 records.sizeInBytes(),
                 store.environment().time().milliseconds());
         LogSegment active = store.active();
-        if (!active.shouldRoll(params) && hasIndexRoom(active, FetchedRecordsSplitter.indexEntries(records, config))) {
+        if (!active.shouldRoll(params)
+                && hasIndexRoom(active, IndexRoom.entriesFor(records, store.smallestIndexInterval()))) {
             return active;
         }
         // Formats before v2 do not have the first offset. This is a lower bound of it, near enough to the last offset
@@ -239,7 +239,8 @@ final class LogAppender {
     private static boolean hasIndexRoom(LogSegment segment, int entries) throws IOException {
         OffsetIndex offsets = segment.offsetIndex();
         TimeIndex times = segment.timeIndex();
-        return offsets.maxEntries() - offsets.entries() >= entries && times.maxEntries() - times.entries() >= entries;
+        // A time index keeps its last entry for the roll.
+        return offsets.maxEntries() - offsets.entries() >= entries && times.maxEntries() - times.entries() > entries;
     }
 
     private LogAppendInfo duplicateOf(BatchMetadata earlier, LogAppendInfo info) {

@@ -2,7 +2,9 @@ package io.regent.broker.log;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.concurrent.ScheduledFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.server.util.Scheduler;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 
 /**
@@ -12,14 +14,14 @@ import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 final class LogEpochs extends LeaderEpochFileCache {
     private final EpochCheckpoint checkpoint;
 
-    private LogEpochs(TopicPartition topicPartition, EpochCheckpoint checkpoint, LogEnvironment environment) {
-        super(topicPartition, checkpoint, environment.scheduler());
+    private LogEpochs(TopicPartition topicPartition, EpochCheckpoint checkpoint) {
+        super(topicPartition, checkpoint, new AtOnce());
         this.checkpoint = checkpoint;
     }
 
     /** Reads the epochs in the log's directory. */
     static LogEpochs open(File dir, LogEnvironment environment) throws IOException {
-        return new LogEpochs(LogDirNames.parse(dir), new EpochCheckpoint(dir, environment), environment);
+        return new LogEpochs(LogDirNames.parse(dir), new EpochCheckpoint(dir, environment));
     }
 
     /** Returns when all epochs are on disk. The recovery point must not pass records whose epoch is not. */
@@ -43,5 +45,27 @@ final class LogEpochs extends LeaderEpochFileCache {
     /** Writes nothing any more: see {@link EpochCheckpoint#abandon}. */
     void abandon() {
         checkpoint.abandon();
+    }
+
+    /**
+     * Kafka's cache passes a truncated list to the checkpoint in a scheduled task. The checkpoint defers its writes itself, and must
+     * have the list before the next {@link #flushPending}.
+     */
+    private static final class AtOnce implements Scheduler {
+        @Override
+        public ScheduledFuture<?> schedule(String name, Runnable task, long delayMs, long periodMs) {
+            task.run();
+            // The cache does not use the result.
+            return null;
+        }
+
+        @Override
+        public void startup() {}
+
+        @Override
+        public void shutdown() {}
+
+        @Override
+        public void resizeThreadPool(int size) {}
     }
 }

@@ -52,6 +52,9 @@ public final class LogLoader {
     /** Bytes that recovery cut off from segments, by base offset; each segment is recovered once. */
     private final Map<Long, Integer> bytesCut = new HashMap<>();
 
+    /** Producer state that goes from one recovered segment to the next; making it anew would list the directory each time. */
+    private Optional<ProducerStateManager> recoveredProducers = Optional.empty();
+
     private boolean truncated;
 
     /** @param truncated whether a segment had to be cut or discarded */
@@ -112,6 +115,10 @@ public final class LogLoader {
 
     private SegmentStore.LoadedLog load() throws IOException {
         new InterruptedSwaps(dir, config, environment.time()).finishOrUndo();
+        if (!origin.clean()) {
+            // A truncation may have removed these before the crash. Recovery reads those that exist from the records.
+            epochs.truncateFromEndAsyncFlush(origin.recoveryPoint());
+        }
         splittingOverflows(() -> {
             segments.close();
             segments.clear();
@@ -131,8 +138,12 @@ public final class LogLoader {
                     config.preallocate));
         }
         LogSegment active = segments.activeSegment();
-        // A loaded index file has no room left; the active one must take entries.
-        active.resizeIndexes(config.maxIndexSize);
+        // A loaded index file has no room left; the active one must take entries, and keep those it has if the limit
+        // was lowered.
+        active.offsetIndex()
+                .resize(Math.max(config.maxIndexSize, active.offsetIndex().sizeInBytes()));
+        active.timeIndex()
+                .resize(Math.max(config.maxIndexSize, active.timeIndex().sizeInBytes()));
         long end = active.readNextOffset();
         // After an unclean shutdown only a flush may advance the recovery point: a second crash must recover again.
         long recoveryPoint = origin.clean() && endBefore.isPresent() ? end : Math.min(origin.recoveryPoint(), end);
@@ -148,12 +159,7 @@ public final class LogLoader {
     }
 
     private ProducerStateManager newProducers() throws IOException {
-        return new ProducerStateManager(
-                topicPartition,
-                dir,
-                environment.maxTransactionTimeoutMs(),
-                environment.producerConfig(),
-                environment.time());
+        return new ProducerStates(topicPartition, dir, environment);
     }
 
     private void splittingOverflows(LogEnvironment.DiskTask work) throws IOException {
@@ -193,7 +199,12 @@ public final class LogLoader {
 
     private void openSegment(long baseOffset) throws IOException {
         boolean timeIndexIsNew = !LogFileUtils.timeIndexFile(dir, baseOffset).exists();
-        LogSegment segment = LogSegment.open(dir, baseOffset, config, environment.time(), true, 0, false, "");
+        LogSegment segment = SegmentOpener.existing(dir, baseOffset, config, environment.time());
+        if (!origin.clean() && baseOffset >= origin.recoveryPoint()) {
+            // Its indexes are rebuilt in any case, and its epochs must be read after those of the segments before.
+            segments.add(segment);
+            return;
+        }
         try {
             segment.sanityCheck(timeIndexIsNew);
         } catch (NoSuchFileException e) {
@@ -208,10 +219,15 @@ public final class LogLoader {
 
     /** Rebuilds a segment's indexes and cuts it at the first damaged batch. @return bytes cut off */
     private int recover(LogSegment segment) throws IOException {
-        ProducerStateManager scratch = newProducers();
+        if (recoveredProducers.isEmpty()) {
+            recoveredProducers = Optional.of(newProducers());
+        }
+        ProducerStateManager scratch = recoveredProducers.get();
         new ProducerStateLoader(segments, environment.time())
                 .rebuild(scratch, origin.logStartOffset(), segment.baseOffset(), false);
         int cut = segment.recover(scratch, Optional.of(epochs));
+        // Lets it forget the transactions that have ended.
+        scratch.onHighWatermarkUpdated(Long.MAX_VALUE);
         // So that nothing needs to read this segment again. Not flushed: an incomplete snapshot is detected by its
         // checksum.
         Optional<File> unused = scratch.takeSnapshot(false);
@@ -281,6 +297,7 @@ public final class LogLoader {
     }
 
     private void deleteSnapshots(List<LogSegment> gone) throws IOException {
+        recoveredProducers = Optional.empty();
         files.deleteSnapshotsLater(producers, gone, dir.getParent(), config.fileDeleteDelayMs);
     }
 }

@@ -186,6 +186,8 @@ public final class LogMaintenance {
             LOG.info("Emptying {}, which starts at {} now", store.topicPartition(), offset);
             store.truncateFullyAndStartAt(offset);
             epochs.clearAndFlush();
+            // Recovery would keep the former epochs that begin below the recovery point.
+            epochs.flushPending();
             producers.truncateFullyAndStartAt(offset);
             watermarks.moveLogStart(logStartOffset.orElse(offset));
             producerLoader.rebuild(producers, watermarks.logStartOffset(), offset, false);
@@ -237,6 +239,8 @@ public final class LogMaintenance {
         synchronized (lock) {
             store.requireOpen();
             epochs.abandon();
+            // A log that is kept aside is never closed in order, and a preallocated file would keep its zeros.
+            store.active().log().trim();
             store.renameDir(name);
             producers.updateParentDir(store.dir());
         }

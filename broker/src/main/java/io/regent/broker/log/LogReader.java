@@ -76,6 +76,10 @@ final class LogReader {
                         : found;
             }
             next = store.segments().higherSegment(segment.baseOffset());
+            if (!store.holds(segment)) {
+                // The cleaner may have merged the segments that followed into the one that replaced this.
+                next = store.segments().floorSegment(startOffset).or(store.segments()::firstSegment);
+            }
         }
         return empty(store.end(), includeAbortedTransactions);
     }

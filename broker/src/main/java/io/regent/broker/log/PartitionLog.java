@@ -347,17 +347,22 @@ public final class PartitionLog {
     }
 
     public void renameForDeletion() {
-        store.onDisk("renaming", () -> maintenance.retireDir(LogDirNames.forDeletion(topicPartition())));
+        rename(() -> maintenance.retireDir(LogDirNames.forDeletion(topicPartition())));
     }
 
     public void renameForKeeping() {
-        store.onDisk("renaming", () -> maintenance.retireDir(LogDirNames.forStray(topicPartition())));
+        rename(() -> maintenance.retireDir(LogDirNames.forStray(topicPartition())));
     }
 
     /** Gives a copy, or a log that was renamed for deletion, the name of the partition's log. */
     public void renameToCurrent() {
-        store.onDisk("renaming", () -> maintenance.moveDir(LogDirNames.of(topicPartition())));
+        rename(() -> maintenance.moveDir(LogDirNames.of(topicPartition())));
         metadataFile = metadataFile();
+    }
+
+    /** Not through {@link SegmentStore#onDisk}, which takes no error during a rename for a failure of the disk. */
+    private void rename(LogEnvironment.DiskTask task) {
+        store.environment().onDisk(logDir(), () -> "renaming " + dir(), task);
     }
 
     /** Takes over the leader epochs of a log with the same records, also epochs without records. */

@@ -9,12 +9,15 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.SnapshotFile;
 
 /**
- * Takes a snapshot of producer state each time a log has grown by {@link #EVERY_BYTES}. A follower that truncates reads
+ * Takes a snapshot of producer state each time a log has grown by {@link #EVERY_BYTES}, or by more if it has many producers. A follower that truncates reads
  * all records after the newest snapshot below the offset, and producers with acks=all wait for it. Without these
  * snapshots it might read a whole segment. Called under the partition log's lock.
  */
 final class ProducerSnapshots {
     private static final int EVERY_BYTES = 16 * 1024 * 1024;
+
+    /** A snapshot takes 46 bytes a producer and holds up appends. This keeps it below 0.3 % of what is written. */
+    private static final long BYTES_PER_PRODUCER = 16 * 1024;
 
     /** A truncation may go below the newest one. */
     private static final int KEPT = 2;
@@ -32,7 +35,7 @@ final class ProducerSnapshots {
     /** Called when the producer state is that of the log's end. The snapshot is left to the page cache. */
     void appended(int bytes) throws IOException {
         bytesSince += bytes;
-        if (bytesSince < EVERY_BYTES) {
+        if (bytesSince < Math.max(EVERY_BYTES, producers.producerIdCount() * BYTES_PER_PRODUCER)) {
             return;
         }
         bytesSince = 0;

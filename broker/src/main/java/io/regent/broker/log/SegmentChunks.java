@@ -55,7 +55,8 @@ public final class SegmentChunks {
     }
 
     private MemoryRecords fill(FileRecords file, int position) throws IOException {
-        buffer.clear();
+        // A preallocated file continues with zeros.
+        buffer.clear().limit(Math.min(buffer.capacity(), file.sizeInBytes() - position));
         file.readInto(buffer, position);
         throttle.accept(buffer.limit());
         return MemoryRecords.readableRecords(buffer);

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
@@ -58,10 +57,11 @@ public final class SegmentFiles {
         return file.getName().endsWith(LogFileUtils.LOG_FILE_SUFFIX);
     }
 
-    public static LogSegment createCleaned(File dir, LogConfig config, long baseOffset) throws IOException {
+    /** @param sourceBytes the size of the segments whose batches it will take */
+    public static LogSegment createCleaned(File dir, LogConfig config, long baseOffset, long sourceBytes)
+            throws IOException {
         LogSegment.deleteIfExists(dir, baseOffset, CLEANED_SUFFIX);
-        return LogSegment.open(
-                dir, baseOffset, config, Time.SYSTEM, false, config.initFileSize(), config.preallocate, CLEANED_SUFFIX);
+        return SegmentOpener.empty(dir, baseOffset, CLEANED_SUFFIX, config, sourceBytes);
     }
 
     /** Marks the files deleted now and removes them after {@code delayMs}; they must have left the segment map already. */
@@ -159,7 +159,7 @@ public final class SegmentFiles {
             while (position < overflowed.log().sizeInBytes()) {
                 var firstBatch =
                         overflowed.log().batchesFrom(position).iterator().next();
-                LogSegment part = createCleaned(dir, config, firstBatch.baseOffset());
+                LogSegment part = createCleaned(dir, config, firstBatch.baseOffset(), overflowed.size());
                 parts.add(part);
                 int appended = part.appendFromFile(overflowed.log(), position);
                 if (appended == 0) {

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -33,12 +34,14 @@ public final class SegmentStore {
     private final LogEnvironment environment;
     private final LogSegments segments;
     private final SegmentFiles files;
+    private final AtomicInteger smallestIndexInterval;
 
     private volatile File dir;
     private volatile LogConfig config;
     private volatile long recoveryPoint;
     private volatile LogOffsetMetadata end;
     private volatile boolean closed;
+    private volatile boolean renaming;
     private volatile long lastFlushMs;
     private volatile int truncations;
     private volatile RecentAppends recentAppends = RecentAppends.NONE;
@@ -48,11 +51,12 @@ public final class SegmentStore {
         this.environment = environment;
         this.segments = segments;
         this.files = new SegmentFiles(environment, segments);
+        this.smallestIndexInterval = new AtomicInteger(config.indexInterval);
         this.dir = dir;
         this.config = config;
         this.recoveryPoint = loaded.recoveryPoint();
         this.end = loaded.end();
-        this.lastFlushMs = environment.time().milliseconds();
+        this.lastFlushMs = environment.time().hiResClockMs();
     }
 
     /** Where a log stands once its files are loaded. */
@@ -91,7 +95,13 @@ public final class SegmentStore {
     }
 
     void updateConfig(LogConfig newConfig) {
+        smallestIndexInterval.accumulateAndGet(newConfig.indexInterval, Math::min);
         config = newConfig;
+    }
+
+    /** The lowest index.interval.bytes since the log was opened: a segment keeps the one that it was opened with. */
+    int smallestIndexInterval() {
+        return smallestIndexInterval.get();
     }
 
     LogOffsetMetadata end() {
@@ -123,17 +133,25 @@ public final class SegmentStore {
         return endOffset() - recoveryPoint;
     }
 
-    public long lastFlushMs() {
-        return lastFlushMs;
+    /** Milliseconds since the log was flushed or opened, by a clock that does not jump. */
+    public long msSinceFlush() {
+        return environment.time().hiResClockMs() - lastFlushMs;
     }
 
     public <T> T onDisk(String what, LogEnvironment.DiskWork<T> work) {
         return environment.onDisk(logDir(), () -> what + " of " + topicPartition, () -> {
+            File dirBefore = dir;
             try {
                 return work.run();
             } catch (ClosedChannelException e) {
                 if (closed || hasAllFilesOpen()) {
                     throw new KafkaStorageException("A file of " + topicPartition + " was removed meanwhile", e);
+                }
+                throw e;
+            } catch (IOException e) {
+                // An index is opened by its path when it is first used, and readers take no lock.
+                if (renaming || !dir.equals(dirBefore)) {
+                    throw new KafkaStorageException("The log of " + topicPartition + " was renamed meanwhile", e);
                 }
                 throw e;
             }
@@ -181,13 +199,15 @@ public final class SegmentStore {
     /** The first batch of a segment that reaches up to an offset or beyond, if there is one. */
     Optional<LogOffsetPosition> locate(LogSegment segment, long offset) throws IOException {
         Optional<LogOffsetPosition> near = recentAppends.floor(segment, offset);
-        if (near.isEmpty()) {
-            return Optional.ofNullable(LogEnvironment.readingFiles(() -> segment.translateOffset(offset)));
+        if (near.isPresent() && near.get().offset == offset) {
+            return near;
         }
-        return near.get().offset == offset
-                ? near
-                : Optional.ofNullable(LogEnvironment.readingFiles(
-                        () -> segment.log().searchForOffsetWithSize(offset, near.get().position)));
+        // A follower's append may hold thousands of batches, and then the index is nearer.
+        int from = Math.max(
+                near.map(append -> append.position).orElse(0),
+                segment.offsetIndex().lookup(offset).position);
+        return Optional.ofNullable(
+                LogEnvironment.readingFiles(() -> segment.log().searchForOffsetWithSize(offset, from)));
     }
 
     private void moveEnd(long endOffset) {
@@ -294,7 +314,7 @@ public final class SegmentStore {
         }
         List<LogSegment> dirty = List.copyOf(segments.values(from, offset));
         for (LogSegment segment : dirty) {
-            segment.flush();
+            flushUnlessRemoved(segment);
         }
         if (dirty.stream().anyMatch(segment -> segment.baseOffset() >= from)) {
             // A new file is durable once its directory is. A deletion may have renamed that meanwhile.
@@ -302,23 +322,47 @@ public final class SegmentStore {
         }
     }
 
+    private void flushUnlessRemoved(LogSegment segment) throws IOException {
+        try {
+            segment.flush();
+        } catch (IOException | RuntimeException e) {
+            // Retention or the cleaner, which flushes what it writes, may have closed it meanwhile.
+            if (holds(segment) || segment.log().channel().isOpen()) {
+                throw e;
+            }
+        }
+    }
+
+    /** Whether the segment is still part of the log. */
+    boolean holds(LogSegment segment) {
+        return segments.get(segment.baseOffset()).filter(segment::equals).isPresent();
+    }
+
     void markFlushed(long offset) {
         if (!closed && offset > recoveryPoint) {
             recoveryPoint = offset;
-            lastFlushMs = environment.time().milliseconds();
+            lastFlushMs = environment.time().hiResClockMs();
         }
     }
 
     void renameDir(String name) throws IOException {
         File renamed = new File(dir.getParent(), name);
-        Utils.atomicMoveWithFallback(dir.toPath(), renamed.toPath());
-        dir = renamed;
-        segments.updateParentDir(renamed);
+        renaming = true;
+        try {
+            Utils.atomicMoveWithFallback(dir.toPath(), renamed.toPath(), false);
+            segments.updateParentDir(renamed);
+            dir = renamed;
+        } finally {
+            renaming = false;
+        }
+        Utils.flushDir(renamed.getParentFile().toPath());
     }
 
     void close() throws IOException {
         requireOpen();
         closed = true;
+        // Closing trims a preallocated file only after its flush, and the start after a clean stop expects no zeros.
+        active().log().trim();
         segments.close();
     }
 

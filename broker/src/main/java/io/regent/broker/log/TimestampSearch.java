@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.record.FileRecords.TimestampAndOffset;
+import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.utils.CloseableIterator;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.TimestampOffset;
@@ -71,8 +73,10 @@ final class TimestampSearch {
         int position = newest.offsetIndex().lookup(max.offset).position;
         for (RecordBatch batch : newest.log().batchesFrom(position)) {
             if (batch.maxTimestamp() == max.timestamp) {
-                return batch.offsetOfMaxTimestamp()
-                        .map(offset -> new TimestampAndOffset(batch.maxTimestamp(), offset, epochOf(batch)));
+                // Format v0 has no timestamps.
+                return batch.magic() == RecordBatch.MAGIC_VALUE_V0
+                        ? Optional.empty()
+                        : firstIn(batch, max.timestamp, 0);
             }
         }
         return Optional.empty();
@@ -82,10 +86,40 @@ final class TimestampSearch {
         return Optional.of(batch.partitionLeaderEpoch()).filter(epoch -> epoch >= 0);
     }
 
+    /** A segment that is new enough may have no such record: it may be below the log start, or removed by compaction. */
     private Optional<TimestampAndOffset> firstAtOrAfter(long timestamp) throws IOException {
-        for (LogSegment segment : List.copyOf(store.segments().values())) {
-            if (segment.largestTimestamp() >= timestamp) {
-                return segment.findOffsetByTimestamp(timestamp, watermarks.logStartOffset());
+        long start = watermarks.logStartOffset();
+        for (LogSegment segment : List.copyOf(store.segments().values(start, Long.MAX_VALUE))) {
+            Optional<TimestampAndOffset> found =
+                    segment.maxTimestampSoFar() >= timestamp ? firstIn(segment, timestamp, start) : Optional.empty();
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<TimestampAndOffset> firstIn(LogSegment segment, long timestamp, long fromOffset)
+            throws IOException {
+        long indexed = Math.max(segment.timeIndex().lookup(timestamp).offset, fromOffset);
+        for (RecordBatch batch : segment.log().batchesFrom(segment.offsetIndex().lookup(indexed).position)) {
+            Optional<TimestampAndOffset> found =
+                    batch.maxTimestamp() >= timestamp ? firstIn(batch, timestamp, fromOffset) : Optional.empty();
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Kafka's own search holds all records of a batch in memory, and allocates the codec's buffers each time. */
+    private static Optional<TimestampAndOffset> firstIn(RecordBatch batch, long timestamp, long fromOffset) {
+        try (CloseableIterator<Record> records = batch.streamingIterator(DecompressionBuffers.SHARED)) {
+            while (records.hasNext()) {
+                Record record = records.next();
+                if (record.timestamp() >= timestamp && record.offset() >= fromOffset) {
+                    return Optional.of(new TimestampAndOffset(record.timestamp(), record.offset(), epochOf(batch)));
+                }
             }
         }
         return Optional.empty();

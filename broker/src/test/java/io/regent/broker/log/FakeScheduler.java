@@ -27,7 +27,7 @@ public final class FakeScheduler implements Scheduler {
 
     @Override
     public synchronized ScheduledFuture<?> schedule(String name, Runnable work, long delayMs, long periodMs) {
-        Task task = new Task(work, time.milliseconds() + delayMs, periodMs);
+        Task task = new Task(work, time.hiResClockMs() + delayMs, periodMs);
         tasks.add(task);
         return task;
     }
@@ -47,11 +47,11 @@ public final class FakeScheduler implements Scheduler {
 
     private synchronized List<Task> due() {
         List<Task> due =
-                tasks.stream().filter(task -> task.dueMs <= time.milliseconds()).toList();
+                tasks.stream().filter(task -> task.dueMs <= time.hiResClockMs()).toList();
         tasks.removeAll(due);
         for (Task task : due) {
             if (task.periodMs > 0) {
-                task.dueMs = time.milliseconds() + task.periodMs;
+                task.dueMs = time.hiResClockMs() + task.periodMs;
                 tasks.add(task);
             }
         }

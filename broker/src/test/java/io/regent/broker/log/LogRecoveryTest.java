@@ -232,7 +232,7 @@ class LogRecoveryTest {
         log.roll();
         append(log, "5");
         // The state between giving the cleaned segment its .swap suffix and removing the two it replaces.
-        LogSegment cleaned = SegmentFiles.createCleaned(fixture.dir, config, 0);
+        LogSegment cleaned = SegmentFiles.createCleaned(fixture.dir, config, 0, 1024);
         cleaned.append(1, MemoryRecords.withRecords(1L, Compression.NONE, EPOCH, record("k", "2")));
         cleaned.append(3, MemoryRecords.withRecords(3L, Compression.NONE, EPOCH, record("k", "4")));
         cleaned.onBecomeInactiveSegment();

@@ -20,13 +20,13 @@ final class CleanerMetrics {
     private final List<Runnable> removals = new ArrayList<>();
     private final Map<Thread, Pass> lastPasses = new ConcurrentHashMap<>();
     private final Time time;
-    private volatile long lastSearchMs;
+    private volatile long lastRunMs;
     private volatile double maxDirtyRatio;
     private volatile long maxOverdueMs;
 
     CleanerMetrics(Time time) {
         this.time = time;
-        this.lastSearchMs = time.milliseconds();
+        this.lastRunMs = time.hiResClockMs();
     }
 
     /** @param uncleanable the logs that the cleaner has given up, as they were then */
@@ -47,7 +47,7 @@ final class CleanerMetrics {
         gauge(cleaner, "max-clean-time-secs", Map.of(), () -> max(Pass::tookMs) / 1000);
         gauge(cleaner, "max-compaction-delay-secs", Map.of(), () -> maxOverdueMs / 1000);
         gauge(manager, "max-dirty-percent", Map.of(), () -> 100 * maxDirtyRatio);
-        gauge(manager, "time-since-last-run-ms", Map.of(), () -> time.milliseconds() - lastSearchMs);
+        gauge(manager, "time-since-last-run-ms", Map.of(), () -> time.hiResClockMs() - lastRunMs);
         for (String dir : logDirs) {
             Map<String, String> tags = Map.of("logDirectory", dir);
             gauge(
@@ -80,16 +80,17 @@ final class CleanerMetrics {
 
     /** All logs have been measured, to find the dirtiest. */
     void searched(List<CleaningCandidate> all) {
-        lastSearchMs = time.milliseconds();
+        lastRunMs = time.hiResClockMs();
         maxDirtyRatio =
                 all.stream().mapToDouble(CleaningCandidate::dirtyRatio).max().orElse(0);
         maxOverdueMs =
                 all.stream().mapToLong(CleaningCandidate::overdueMs).max().orElse(0);
     }
 
-    /** The calling thread has ended a pass. */
+    /** The calling thread has ended a pass, which began at {@code startMs} of {@link Time#hiResClockMs}. */
     void cleaned(LogCompaction.Result result, long startMs) {
-        lastPasses.put(Thread.currentThread(), new Pass(result, time.milliseconds() - startMs));
+        lastRunMs = time.hiResClockMs();
+        lastPasses.put(Thread.currentThread(), new Pass(result, time.hiResClockMs() - startMs));
     }
 
     synchronized void hide() {

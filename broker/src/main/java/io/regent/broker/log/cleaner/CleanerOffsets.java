@@ -8,10 +8,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,14 +24,22 @@ import org.slf4j.LoggerFactory;
 final class CleanerOffsets {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerOffsets.class);
 
-    private final LogDirectories directories;
-    private final Predicate<TopicPartition> exists;
-    private final Map<String, Map<TopicPartition, Long>> byDir = new HashMap<>();
+    /** A file lists all logs of its directory, so it is not written after each of many short passes. */
+    private static final long WRITE_INTERVAL_MS = 10_000;
 
-    /** @param exists which partitions still have a log; the others are dropped from the files */
-    CleanerOffsets(LogDirectories directories, Predicate<TopicPartition> exists) {
+    private final LogDirectories directories;
+    private final Function<TopicPartition, Optional<PartitionLog>> current;
+    private final Time time;
+    private final Map<String, Map<TopicPartition, Long>> byDir = new HashMap<>();
+    private final Set<String> changedDirs = new HashSet<>();
+    private long lastWriteMs;
+
+    /** @param current a partition's log; the files keep no entry of any other */
+    CleanerOffsets(LogDirectories directories, Function<TopicPartition, Optional<PartitionLog>> current, Time time) {
         this.directories = directories;
-        this.exists = exists;
+        this.current = current;
+        this.time = time;
+        this.lastWriteMs = time.hiResClockMs();
     }
 
     /** The first offset that was not cleaned yet. */
@@ -38,28 +48,41 @@ final class CleanerOffsets {
         return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
     }
 
+    /** On disk after {@link #writeChanges} at the latest. Ignored for a deleted log, whose name another may have now. */
     synchronized void set(PartitionLog log, long offset) {
+        if (current.apply(log.topicPartition()).filter(log::equals).isEmpty()) {
+            return;
+        }
         offsetsIn(log.logDir()).put(log.topicPartition(), offset);
-        write(log.logDir());
+        changedDirs.add(log.logDir());
+        if (time.hiResClockMs() - lastWriteMs >= WRITE_INTERVAL_MS) {
+            writeChanges();
+        }
     }
 
-    /** After a truncation: what was cleaned beyond {@code offset} is gone. */
+    /** After a truncation: what was cleaned beyond {@code offset} is gone. On disk on return. */
     synchronized void lowerTo(PartitionLog log, long offset) {
         OptionalLong known = of(log);
         if (known.isPresent() && known.getAsLong() > offset) {
             set(log, offset);
+            writeChanges();
         }
     }
 
     /** Each directory's file is written once, however many of its logs go. */
     synchronized void remove(Collection<PartitionLog> gone) {
-        Set<String> touched = new HashSet<>();
         for (PartitionLog log : gone) {
             if (offsetsIn(log.logDir()).remove(log.topicPartition()) != null) {
-                touched.add(log.logDir());
+                changedDirs.add(log.logDir());
             }
         }
-        touched.forEach(this::write);
+        writeChanges();
+    }
+
+    synchronized void writeChanges() {
+        changedDirs.forEach(this::write);
+        changedDirs.clear();
+        lastWriteMs = time.hiResClockMs();
     }
 
     private Map<TopicPartition, Long> offsetsIn(String logDir) {
@@ -78,7 +101,10 @@ final class CleanerOffsets {
 
     private void write(String logDir) {
         Map<TopicPartition, Long> offsets = offsetsIn(logDir);
-        offsets.keySet().removeIf(exists.negate());
+        offsets.keySet()
+                .removeIf(topicPartition -> current.apply(topicPartition)
+                        .filter(log -> log.logDir().equals(logDir))
+                        .isEmpty());
         directories
                 .find(logDir)
                 .ifPresent(dir -> directories.onDisk(

@@ -71,8 +71,7 @@ public final class LogCleaner {
         this.environment = environment;
         this.directories = directories;
         this.metrics = new CleanerMetrics(environment.time());
-        this.offsets = new CleanerOffsets(
-                directories, topicPartition -> current.apply(topicPartition).isPresent());
+        this.offsets = new CleanerOffsets(directories, current, environment.time());
         this.shift = shift(config);
     }
 
@@ -158,78 +157,81 @@ public final class LogCleaner {
 
     private boolean cleanCatchingErrors(Workers own) {
         try {
-            return cleanDirtiest(own);
+            return cleanDue(own);
         } catch (RuntimeException | Error e) {
             // Without its thread no log of this broker would ever be cleaned again.
-            LOG.error("The cleaner goes on after its pause", e);
+            LOG.error("A round of the cleaner failed; the next one begins after log.cleaner.backoff.ms", e);
             return false;
         }
     }
 
-    /** Compacts the dirtiest log that is due. @return whether one was compacted */
-    boolean cleanDirtiest() {
-        return cleanDirtiest(shift);
+    /** Compacts each log that is due once, on the calling thread. @return whether any was compacted */
+    public boolean cleanDue() {
+        return cleanDue(shift);
     }
 
-    private boolean cleanDirtiest(Workers own) {
-        Optional<CleaningCandidate> dirtiest = takeDirtiest();
-        if (dirtiest.isEmpty()) {
-            return false;
-        }
+    /** All logs are measured once a round: before each pass, that would cost the square of their number. */
+    private boolean cleanDue(Workers own) {
+        boolean cleaned = false;
         try {
-            return clean(dirtiest.get(), own);
+            for (PartitionLog log : dueDirtiestFirst()) {
+                cleaned |= !own.isOver() && cleanIfFree(log, own);
+            }
         } finally {
-            states.end(dirtiest.get().log().topicPartition());
+            offsets.writeChanges();
         }
+        return cleaned;
     }
 
-    private Optional<CleaningCandidate> takeDirtiest() {
+    private List<PartitionLog> dueDirtiestFirst() {
         List<CleaningCandidate> measured = new ArrayList<>();
-        for (PartitionLog log : logs.get()) {
-            if (log.config().compact && !uncleanable.containsKey(log.topicPartition())) {
-                candidate(log).ifPresent(measured::add);
-            }
-        }
+        logs.get().forEach(log -> candidate(log).ifPresent(measured::add));
         metrics.searched(measured);
-        List<CleaningCandidate> due = measured.stream()
+        return measured.stream()
                 .filter(CleaningCandidate::isDue)
                 .sorted(Comparator.comparingDouble(CleaningCandidate::dirtyRatio)
                         .reversed())
+                .map(CleaningCandidate::log)
                 .toList();
-        for (CleaningCandidate candidate : due) {
-            PartitionLog log = candidate.log();
-            if (states.tryBegin(log.topicPartition())) {
-                // The candidate was measured before the log was taken. It may have been truncated or deleted since.
-                Optional<CleaningCandidate> now = current.apply(log.topicPartition())
-                        .filter(log::equals)
-                        .flatMap(this::candidate)
-                        .filter(CleaningCandidate::isDue);
-                if (now.isPresent()) {
-                    return now;
-                }
-                states.end(log.topicPartition());
-            }
+    }
+
+    private boolean cleanIfFree(PartitionLog log, Workers own) {
+        if (!states.tryBegin(log.topicPartition())) {
+            return false;
         }
-        return Optional.empty();
+        try {
+            // Since it was measured, the log may have been truncated, deleted, or cleaned by another thread.
+            Optional<CleaningCandidate> due = Optional.of(log)
+                    .filter(this::isInUse)
+                    .flatMap(this::candidate)
+                    .filter(CleaningCandidate::isDue);
+            return due.isPresent() && clean(due.get(), own);
+        } finally {
+            states.end(log.topicPartition());
+        }
     }
 
     private Optional<CleaningCandidate> candidate(PartitionLog log) {
+        if (!log.config().compact || uncleanable.containsKey(log.topicPartition())) {
+            return Optional.empty();
+        }
         try {
             var cleanedTo = offsets.of(log);
-            var candidate =
-                    CleaningCandidate.of(log, cleanedTo, environment.time().milliseconds());
+            var candidate = log.store()
+                    .onDisk(
+                            "measuring the dirty part",
+                            () -> CleaningCandidate.of(
+                                    log, cleanedTo, environment.time().milliseconds()));
             if (cleanedTo.isPresent() && cleanedTo.getAsLong() != candidate.firstDirty()) {
                 offsets.set(log, candidate.firstDirty());
             }
             return Optional.of(candidate);
-        } catch (IOException | UncheckedIOException | InternalError e) {
-            diskFailed(log, e);
         } catch (RuntimeException | Error e) {
             LOG.atLevel(isInUse(log) ? Level.WARN : Level.DEBUG)
                     .setCause(e)
                     .log("Cannot measure how dirty {} is; it is not cleaned now", log);
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
     private boolean isInUse(PartitionLog log) {
@@ -247,12 +249,14 @@ public final class LogCleaner {
                 limits.dedupeBufferSize / threadCount,
                 limits.dedupeBufferLoadFactor,
                 chunks,
+                own.throttler::maybeThrottle,
                 environment.time().milliseconds());
+        long startMs = environment.time().hiResClockMs();
         try {
             LogCompaction.Result result =
                     new LogCompaction(candidate, resources, () -> throwIfUnwanted(log, own)).run();
             offsets.set(log, result.cleanedTo());
-            metrics.cleaned(result, resources.nowMs());
+            metrics.cleaned(result, startMs);
             return true;
         } catch (CleaningStates.CleaningAbortedException e) {
             LOG.debug("{}", e.getMessage());

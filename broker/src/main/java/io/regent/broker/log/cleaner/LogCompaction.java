@@ -1,5 +1,6 @@
 package io.regent.broker.log.cleaner;
 
+import io.regent.broker.log.DecompressionBuffers;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.SegmentFiles;
@@ -13,9 +14,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.storage.internals.log.LastRecord;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
@@ -51,8 +53,9 @@ final class LogCompaction {
      *
      * @param maxMapBytes the largest offset map
      * @param loadFactor how full the map may get
+     * @param throttle called with the bytes of each write, as {@code chunks} calls it for reads; may block
      */
-    record Resources(long maxMapBytes, double loadFactor, SegmentChunks chunks, long nowMs) {}
+    record Resources(long maxMapBytes, double loadFactor, SegmentChunks chunks, IntConsumer throttle, long nowMs) {}
 
     /** @param checkWanted throws when the pass should end early */
     LogCompaction(CleaningCandidate candidate, Resources resources, Runnable checkWanted) {
@@ -84,8 +87,16 @@ final class LogCompaction {
                     map, resources.nowMs(), config.deleteRetentionMs, candidate.firstUncleanable());
             long legacyHorizonMs = legacyHorizonMs();
             long readBytes = bytesBelow(cleanedTo);
+            long firstOffset = log.store().segments().firstSegmentBaseOffset().orElseThrow();
+            transactions.add(log.abortedTransactions(firstOffset, candidate.firstUncleanable()));
+            Map<Long, LastRecord> lastRecords = lastRecords();
+            ByteBuffer output = ByteBuffer.allocate(resources.chunks().capacity());
             for (List<LogSegment> group : groups(cleanedTo)) {
-                clean(group, pass, legacyHorizonMs);
+                clean(
+                        group,
+                        source -> new RetentionFilter(
+                                pass, transactions, lastRecords, source.lastModified() > legacyHorizonMs),
+                        output);
             }
             LOG.info(
                     "Cleaned {} up to offset {}: {} bytes became {}",
@@ -171,18 +182,14 @@ final class LogCompaction {
         }
     }
 
-    private void clean(List<LogSegment> group, RetentionFilter.Pass pass, long legacyHorizonMs) throws IOException {
-        LogSegment cleaned =
-                SegmentFiles.createCleaned(log.dir(), config, group.getFirst().baseOffset());
+    private void clean(List<LogSegment> group, Function<LogSegment, RetentionFilter> filterOf, ByteBuffer output)
+            throws IOException {
+        LogSegment cleaned = SegmentFiles.createCleaned(
+                log.dir(), config, group.getFirst().baseOffset(), LogSegments.sizeInBytes(group));
         try {
             transactions.writeTo(cleaned.txnIndex());
-            Map<Long, LastRecord> lastRecords = lastRecords();
-            for (int i = 0; i < group.size(); i++) {
-                LogSegment source = group.get(i);
-                long end = i + 1 < group.size() ? group.get(i + 1).baseOffset() : source.readNextOffset();
-                transactions.add(log.abortedTransactions(source.baseOffset(), end));
-                boolean retainLegacy = source.lastModified() > legacyHorizonMs;
-                copy(source, cleaned, new RetentionFilter(pass, transactions, lastRecords, retainLegacy));
+            for (LogSegment source : group) {
+                copy(source, cleaned, filterOf.apply(source), output);
             }
             cleaned.onBecomeInactiveSegment();
             cleaned.flush();
@@ -195,20 +202,21 @@ final class LogCompaction {
         log.maintenance().replace(List.of(cleaned), group);
     }
 
-    private void copy(LogSegment source, LogSegment destination, RetentionFilter filter) throws IOException {
-        ByteBuffer output = ByteBuffer.allocate(resources.chunks().capacity());
+    private void copy(LogSegment source, LogSegment destination, RetentionFilter filter, ByteBuffer output)
+            throws IOException {
         int position = 0;
         while (position < source.log().sizeInBytes()) {
             checkWanted.run();
             MemoryRecords records = resources.chunks().read(source.log(), position);
             output.clear();
             var result = records.filterTo(
-                    log.topicPartition(), filter, output, config.maxMessageSize(), BufferSupplier.NO_CACHING);
+                    log.topicPartition(), filter, output, config.maxMessageSize(), DecompressionBuffers.SHARED);
             position += result.bytesRead();
             ByteBuffer retained = result.outputBuffer();
             if (retained.position() > 0) {
                 retained.flip();
                 append(destination, result.maxOffset(), MemoryRecords.readableRecords(retained), source);
+                resources.throttle().accept(retained.limit());
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.log.cleaner;
 
+import io.regent.broker.log.DecompressionBuffers;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentChunks;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.util.List;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.CloseableIterator;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.OffsetMap;
@@ -72,7 +72,7 @@ final class OffsetMapBuilder {
     }
 
     private boolean addBatch(RecordBatch batch) throws DigestException {
-        try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+        try (CloseableIterator<Record> records = batch.streamingIterator(DecompressionBuffers.SHARED)) {
             while (records.hasNext()) {
                 Record record = records.next();
                 if (record.hasKey() && record.offset() >= candidate.firstDirty()) {

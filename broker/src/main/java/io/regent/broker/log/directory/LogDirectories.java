@@ -4,10 +4,14 @@ import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.PartitionLog;
 import java.io.File;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
@@ -100,21 +104,45 @@ public final class LogDirectories {
         return found.isPresent() && live.isEmpty();
     }
 
-    /** Closes the logs, writes the last checkpoints and the clean-shutdown markers, and unlocks. */
-    public void close(List<PartitionLog> logs, CleanShutdown marker) {
-        for (LogDirectory dir : List.copyOf(live)) {
+    /** Closes the logs, writes the last checkpoints and the clean-shutdown markers, and unlocks; all directories at once. */
+    public void close(List<PartitionLog> logs, CleanShutdown marker, int threadsPerDir) {
+        List<LogDirectory> dirs = List.copyOf(live);
+        inParallel(dirs, dirs.size(), dir -> {
             List<PartitionLog> inside =
                     logs.stream().filter(log -> log.logDir().equals(dir.path())).toList();
-            if (isOffline(dir)) {
-                inside.forEach(PartitionLog::closeHandlers);
+            try {
+                close(dir, inside, marker, threadsPerDir);
+            } finally {
                 dir.unlock();
-                continue;
             }
-            List<PartitionLog> closed = closeAll(inside);
-            if (dir.isLoaded()) {
-                onDisk(dir, "shutting down", () -> finish(dir, inside, closed.size() == inside.size(), marker));
+        });
+    }
+
+    private void close(LogDirectory dir, List<PartitionLog> inside, CleanShutdown marker, int threads) {
+        if (isOffline(dir)) {
+            inside.forEach(PartitionLog::closeHandlers);
+            return;
+        }
+        AtomicBoolean allClosed = new AtomicBoolean(true);
+        inParallel(inside, threads, log -> {
+            if (!flushAndClose(log)) {
+                allClosed.set(false);
             }
-            dir.unlock();
+        });
+        if (dir.isLoaded()) {
+            onDisk(dir, "shutting down", () -> finish(dir, inside, allClosed.get(), marker));
+        }
+    }
+
+    /** Waits for all, also when interrupted. The threads are never interrupted: that would close the files that they use. */
+    private static <T> void inParallel(List<T> items, int threads, Consumer<T> work) {
+        try (ExecutorService pool = Executors.newFixedThreadPool(
+                Math.max(1, threads),
+                Thread.ofPlatform().name("log-closing-", 0).factory())) {
+            CompletableFuture.allOf(items.stream()
+                            .map(item -> CompletableFuture.runAsync(() -> work.accept(item), pool))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
         }
     }
 
@@ -127,17 +155,14 @@ public final class LogDirectories {
         }
     }
 
-    private static List<PartitionLog> closeAll(List<PartitionLog> logs) {
-        List<PartitionLog> closed = new ArrayList<>();
-        for (PartitionLog log : logs) {
-            try {
-                log.flush();
-                log.close();
-                closed.add(log);
-            } catch (RuntimeException | Error e) {
-                LOG.error("Could not close {}; it will be recovered at the next start", log, e);
-            }
+    private static boolean flushAndClose(PartitionLog log) {
+        try {
+            log.flush();
+            log.close();
+            return true;
+        } catch (RuntimeException | Error e) {
+            LOG.error("Could not close {}; it will be recovered at the next start", log, e);
+            return false;
         }
-        return closed;
     }
 }

@@ -2,19 +2,23 @@ package io.regent.broker.log.manager;
 
 import io.regent.broker.log.PartitionLog;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The partitions' logs, found by partition and counted by directory, each with its metrics. Any thread may read it; {@link
+ * The partitions' logs, found by partition or topic and counted by directory, each with its metrics. Any thread may read it; {@link
  * LogManager} changes it under its lock.
  */
 final class CurrentLogs {
     private final Map<TopicPartition, PartitionLog> logs = new ConcurrentHashMap<>();
     private final Map<String, Integer> counts = new ConcurrentHashMap<>();
+    private final Map<String, Set<PartitionLog>> byTopic = new HashMap<>();
     private final LogMetrics metrics;
 
     CurrentLogs(LogMetrics metrics) {
@@ -29,18 +33,28 @@ final class CurrentLogs {
         return List.copyOf(logs.values());
     }
 
+    synchronized List<PartitionLog> of(String topic) {
+        return List.copyOf(byTopic.getOrDefault(topic, Set.of()));
+    }
+
     /** Adds a log, in the place of one that the partition may have. */
-    void put(PartitionLog log) {
+    synchronized void put(PartitionLog log) {
         Optional<PartitionLog> unused = remove(log.topicPartition());
         logs.put(log.topicPartition(), log);
         counts.merge(log.logDir(), 1, Integer::sum);
+        byTopic.computeIfAbsent(log.topicPartition().topic(), topic -> new HashSet<>())
+                .add(log);
         metrics.add(log);
     }
 
-    Optional<PartitionLog> remove(TopicPartition topicPartition) {
+    synchronized Optional<PartitionLog> remove(TopicPartition topicPartition) {
         Optional<PartitionLog> removed = Optional.ofNullable(logs.remove(topicPartition));
         removed.ifPresent(log -> {
             counts.merge(log.logDir(), -1, Integer::sum);
+            byTopic.computeIfPresent(topicPartition.topic(), (topic, others) -> {
+                others.remove(log);
+                return others.isEmpty() ? null : others;
+            });
             metrics.remove(log);
         });
         return removed;

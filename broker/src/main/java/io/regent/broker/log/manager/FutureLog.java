@@ -114,7 +114,9 @@ public final class FutureLog {
             return true;
         }
         OptionalInt epoch = log.latestEpoch();
-        if (epoch.isEmpty()) {
+        // Records of the formats before v2 leave a log without epochs, though the copy may have some from earlier
+        // records.
+        if (epoch.isEmpty() || current.latestEpoch().isEmpty()) {
             boolean longer = end > current.logEndOffset();
             cutTo(Math.min(end, current.logEndOffset()));
             return longer;

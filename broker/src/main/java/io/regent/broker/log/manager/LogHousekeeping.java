@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
@@ -38,6 +39,7 @@ final class LogHousekeeping {
     private final LogManagerSettings settings;
     private final List<ScheduledFuture<?>> tasks = new CopyOnWriteArrayList<>();
     private final Object checkpointLock = new Object();
+    private final Set<String> checkpointsDue = ConcurrentHashMap.newKeySet();
     private final LogCleaner cleaner;
     private boolean checkpointsClosed;
     private volatile Thread failureWatch;
@@ -131,9 +133,8 @@ final class LogHousekeeping {
     }
 
     private void flushDirty() {
-        long nowMs = environment.time().milliseconds();
         forEachLog(log -> {
-            if (nowMs - log.store().lastFlushMs() >= log.config().flushMs) {
+            if (log.store().msSinceFlush() >= log.config().flushMs) {
                 log.flush();
             }
         });
@@ -156,7 +157,7 @@ final class LogHousekeeping {
         checkpoint(path, "writing recovery points", LogDirectory::checkpointRecoveryPoints);
     }
 
-    private void checkpointLogStarts(String path) {
+    void checkpointLogStarts(String path) {
         checkpoint(path, "writing log starts", LogDirectory::checkpointLogStarts);
     }
 
@@ -182,9 +183,17 @@ final class LogHousekeeping {
         checkpointLogStarts(path);
     }
 
-    /** The same soon, for callers that hold up others. */
+    /** The same soon, for callers that hold up others; once for all that ask meanwhile. */
     void checkpointLater(String path) {
-        environment.later("checkpoints", () -> checkpointAll(path), 0L);
+        if (checkpointsDue.add(path)) {
+            environment.later(
+                    "checkpoints",
+                    () -> {
+                        checkpointsDue.remove(path);
+                        checkpointAll(path);
+                    },
+                    0L);
+        }
     }
 
     private List<PartitionLog> logsIn(String path) {

@@ -157,12 +157,6 @@ public final class LogManager implements AutoCloseable {
         return TopicOverrides.read(topic, settings.defaultLogConfig(), topicOverrides.apply(topic), Optional.empty());
     }
 
-    private Optional<PartitionLog> anyOf(String topic) {
-        return logsAndCopies().stream()
-                .filter(log -> log.topicPartition().topic().equals(topic))
-                .findAny();
-    }
-
     public LogManagerSettings settings() {
         return settings;
     }
@@ -250,16 +244,16 @@ public final class LogManager implements AutoCloseable {
     /** Gives all logs of a topic a new configuration. An invalid setting is logged, and its former value stays. */
     public void updateConfig(String topic, Properties overrides) {
         synchronized (lock) {
-            Optional<LogConfig> former = anyOf(topic).map(PartitionLog::config);
-            if (former.isEmpty()) {
+            List<PartitionLog> ofTopic = new ArrayList<>(logs.of(topic));
+            futures.logs().stream()
+                    .filter(copy -> copy.topicPartition().topic().equals(topic))
+                    .forEach(ofTopic::add);
+            if (ofTopic.isEmpty()) {
                 return;
             }
+            Optional<LogConfig> former = Optional.of(ofTopic.getFirst().config());
             LogConfig config = TopicOverrides.read(topic, settings.defaultLogConfig(), overrides, former);
-            for (PartitionLog log : logsAndCopies()) {
-                if (log.topicPartition().topic().equals(topic)) {
-                    log.updateConfig(config);
-                }
-            }
+            ofTopic.forEach(log -> log.updateConfig(config));
         }
     }
 
@@ -299,9 +293,11 @@ public final class LogManager implements AutoCloseable {
         try {
             offsets.forEach((topicPartition, offset) -> getLog(topicPartition).ifPresent(log -> {
                 futures.truncate(topicPartition, offset, () -> {
+                    long start = log.logStartOffset();
                     if (housekeeping.truncate(log, offset) == LogMaintenance.Cut.FLUSHED) {
                         touched.add(log.logDir());
                     }
+                    checkpointIfStartMovedBack(log, start);
                 });
             }));
         } finally {
@@ -317,10 +313,24 @@ public final class LogManager implements AutoCloseable {
      */
     public void truncateFullyAndStartAt(TopicPartition topicPartition, long offset, OptionalLong logStartOffset) {
         getLog(topicPartition).ifPresent(log -> {
+            long start = log.logStartOffset();
+            long end = log.logEndOffset();
             futures.truncate(
                     topicPartition, 0, () -> housekeeping.truncateFullyAndStartAt(log, offset, logStartOffset));
-            housekeeping.checkpointRecoveryPoints(log.logDir());
+            // Each new replica of a topic under retention moves forward. A checkpoint for each would cost the square of
+            // their number.
+            if (offset < end) {
+                housekeeping.checkpointRecoveryPoints(log.logDir());
+            }
+            checkpointIfStartMovedBack(log, start);
         });
+    }
+
+    /** Before new records come: after a crash, the former log start would hide them. */
+    private void checkpointIfStartMovedBack(PartitionLog log, long formerStart) {
+        if (log.logStartOffset() < formerStart) {
+            housekeeping.checkpointLogStarts(log.logDir());
+        }
     }
 
     /**
@@ -442,7 +452,8 @@ public final class LogManager implements AutoCloseable {
                 logsAndCopies(),
                 new CleanShutdown(
                         latest >= 0 ? latest : previousBrokerEpoch,
-                        settings.logDirs().size()));
+                        settings.logDirs().size()),
+                settings.recoveryThreadsPerDir());
         logs.all().forEach(log -> logs.remove(log.topicPartition()));
     }
 }

@@ -130,7 +130,7 @@ class LogCleanerTest {
     /** Makes everything written so far cleanable, and cleans until nothing is left to do. */
     private void clean(PartitionLog log) {
         rollAndCommit(log);
-        while (manager.cleaner().cleanDirtiest()) {
+        while (manager.cleaner().cleanDue()) {
             assertThat(manager.allLogs()).contains(log);
         }
     }
@@ -190,7 +190,7 @@ class LogCleanerTest {
         }
         rollAndCommit(log);
 
-        assertThat(manager.cleaner().cleanDirtiest()).isTrue();
+        assertThat(manager.cleaner().cleanDue()).isTrue();
         time.sleep(700);
 
         assertThat(gauge("LogCleaner,name=cleaner-recopy-percent")).isEqualTo(25L);
@@ -212,9 +212,9 @@ class LogCleanerTest {
         append(log, batch(record("a", "3")));
 
         log.updateHighWatermark(0);
-        assertThat(manager.cleaner().cleanDirtiest()).isFalse();
+        assertThat(manager.cleaner().cleanDue()).isFalse();
         log.updateHighWatermark(3);
-        assertThat(manager.cleaner().cleanDirtiest()).isTrue();
+        assertThat(manager.cleaner().cleanDue()).isTrue();
 
         assertThat(keysAndOffsets(log)).containsExactly("a@1", "a@2");
     }
@@ -275,7 +275,7 @@ class LogCleanerTest {
         append(log, transactional(7, "a", "open"));
         rollAndCommit(log);
 
-        manager.cleaner().cleanDirtiest();
+        manager.cleaner().cleanDue();
 
         assertThat(keysAndOffsets(log)).containsExactly("a@0", "a@1");
     }
@@ -309,7 +309,7 @@ class LogCleanerTest {
         append(log, batch(record("key0", "new")));
         rollAndCommit(log);
 
-        assertThat(manager.cleaner().cleanDirtiest()).isFalse();
+        assertThat(manager.cleaner().cleanDue()).isFalse();
         assertThat(keysAndOffsets(log)).hasSize(11);
     }
 
@@ -360,11 +360,9 @@ class LogCleanerTest {
         appendTwice(log);
 
         manager.cleaner()
-                .paused(
-                        OFFSETS,
-                        () -> assertThat(manager.cleaner().cleanDirtiest()).isFalse());
+                .paused(OFFSETS, () -> assertThat(manager.cleaner().cleanDue()).isFalse());
 
-        assertThat(manager.cleaner().cleanDirtiest()).isTrue();
+        assertThat(manager.cleaner().cleanDue()).isTrue();
     }
 
     @Test

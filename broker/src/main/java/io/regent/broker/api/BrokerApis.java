@@ -106,6 +106,7 @@ public final class BrokerApis implements AutoCloseable {
     private final LocalController controller;
     private final Remote remote;
     private final FetchSessions sessions;
+    private final FetchHandler fetch;
 
     public BrokerApis(
             DynamicConfig config,
@@ -125,6 +126,11 @@ public final class BrokerApis implements AutoCloseable {
         this.remote = remote;
         this.sessions = new FetchSessions(
                 this.config.getInt(ServerConfigs.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS_CONFIG), Time.SYSTEM);
+        this.fetch = new FetchHandler(
+                storage.replicas(),
+                storage.metadata(),
+                sessions,
+                this.config.getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG));
     }
 
     /** Creates the router with all handlers. */
@@ -145,10 +151,7 @@ public final class BrokerApis implements AutoCloseable {
                         ApiKeys.PRODUCE,
                         new ProduceHandler(
                                 replicas, metadata, storage.transactions().verifier()))
-                .register(
-                        ApiKeys.FETCH,
-                        new FetchHandler(
-                                replicas, metadata, sessions, config.getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG)))
+                .register(ApiKeys.FETCH, fetch)
                 .register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(replicas.offsets()))
                 .register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(replicas.offsets()))
                 .register(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(replicas.recordDeletion(), metadata));
@@ -237,6 +240,7 @@ public final class BrokerApis implements AutoCloseable {
 
     @Override
     public void close() {
+        fetch.close();
         sessions.close();
     }
 }

@@ -2,32 +2,40 @@ package io.regent.broker.network;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.ChannelOutboundBuffer;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.network.Send;
-import org.apache.kafka.common.network.TransferableChannel;
 
 /**
  * Writes one response to Netty, in chunks of bounded size.
  *
  * <p>Confined to the connection's event loop. It acts as a socket for kafka-clients' {@link Send}, one that accepts
- * {@value #CHUNK_BYTES} bytes and is then full. So records in a file become file regions, records are down-converted
- * for old clients only as the socket drains, and a large response is never in direct memory as a whole.
+ * {@value #CHUNK_BYTES} bytes and is then full. So large records in a file become file regions, records are
+ * down-converted for old clients only as the socket drains, and a large response is never in direct memory as a whole.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel; nothing else waits for it.
-final class ResponseWriter implements TransferableChannel {
+final class ResponseWriter implements ResponseChannel {
     /** What one response may add to the outbound buffer beyond Netty's high-water mark. */
     static final int CHUNK_BYTES = 64 * 1024;
+
+    /** Smaller records are copied: that costs less than a {@link SegmentRegion} and a write of their own. */
+    static final int ZERO_COPY_FROM_BYTES = 64 * 1024;
+
+    /** Which of Netty's user-defined writability flags stands for a paused response. */
+    private static final int PAUSE_FLAG = 1;
 
     private final Send send;
     private final ChannelHandlerContext context;
     private ByteBuf buffer;
     private int accepted;
     private boolean stalled;
+    private boolean paused;
 
     ResponseWriter(Send send, ChannelHandlerContext context) {
         this.send = send;
@@ -53,9 +61,9 @@ final class ResponseWriter implements TransferableChannel {
         }
     }
 
-    /** A send may write nothing once, to check that nothing is pending; after a second time it would loop for ever. */
+    /** A send may write nothing once, to check that nothing is pending; after a second time it would loop forever. */
     private void checkProgress() throws IOException {
-        boolean empty = accepted == 0 && !send.completed();
+        boolean empty = accepted == 0 && !paused && !send.completed();
         if (empty && stalled) {
             throw new IOException("the response makes no progress: " + send);
         }
@@ -82,25 +90,53 @@ final class ResponseWriter implements TransferableChannel {
         if (count <= 0) {
             return 0;
         }
-        if (buffer == null) {
-            buffer = context.alloc().directBuffer(count, CHUNK_BYTES);
-        }
         ByteBuffer part = source.slice(source.position(), count);
         source.position(source.position() + count);
-        buffer.writeBytes(part);
+        buffer(count).writeBytes(part);
         accepted += count;
         return count;
     }
 
     @Override
     public long transferFrom(FileChannel file, long position, long count) throws IOException {
-        if (!file.isOpen()) {
-            throw new ClosedChannelException();
+        if (hasPendingWrites()) {
+            return 0;
+        }
+        // Removed, so that a segment that cannot be opened is not tried again for each chunk.
+        Path path = send instanceof SendFromSegments segments ? segments.paths().remove(file) : null;
+        Optional<SegmentRegion> region =
+                path == null ? Optional.empty() : SegmentRegion.open(file, path, position, count);
+        if (region.isEmpty()) {
+            return copy(file, position, (int) Math.min(count, CHUNK_BYTES - accepted));
         }
         writeBuffer();
-        context.write(new SharedFileRegion(file, position, count));
+        context.write(region.get());
         accepted = CHUNK_BYTES;
         return count;
+    }
+
+    private int copy(FileChannel file, long position, int count) throws IOException {
+        int read = buffer(count).writeBytes(file, position, count);
+        if (read < 0) {
+            throw new EOFException("The log was truncated while it was sent");
+        }
+        accepted += read;
+        return read;
+    }
+
+    /** The connection writes only while the channel is writable, and continues when it becomes so again. */
+    @Override
+    public void pauseUntil(CompletableFuture<?> ready) {
+        setPaused(true);
+        ready.whenCompleteAsync((value, failure) -> setPaused(false), context.executor());
+    }
+
+    private void setPaused(boolean now) {
+        paused = now;
+        ChannelOutboundBuffer outbound = context.channel().unsafe().outboundBuffer();
+        if (outbound != null) {
+            outbound.setUserDefinedWritability(PAUSE_FLAG, !now);
+        }
     }
 
     @Override
@@ -118,63 +154,18 @@ final class ResponseWriter implements TransferableChannel {
         context.close();
     }
 
+    private ByteBuf buffer(int firstBytes) {
+        if (buffer == null) {
+            buffer = context.alloc().directBuffer(firstBytes, CHUNK_BYTES);
+        }
+        return buffer;
+    }
+
     private void writeBuffer() {
         if (buffer != null) {
             ByteBuf full = buffer;
             buffer = null;
             context.write(full);
-        }
-    }
-
-    /**
-     * A part of a log segment's file. The file belongs to the log, so it stays open after the region is sent.
-     *
-     * <p>Sending to a slow peer takes many writes. Meanwhile the log may be truncated, when this broker becomes a
-     * follower, and other records may be appended there. So each write checks that the file still has the whole region.
-     */
-    private static final class SharedFileRegion extends DefaultFileRegion {
-        private final FileChannel file;
-
-        SharedFileRegion(FileChannel file, long position, long count) {
-            super(file, position, count);
-            this.file = file;
-        }
-
-        /** Called by Netty's NIO transport to write. */
-        @Override
-        public long transferTo(WritableByteChannel target, long position) throws IOException {
-            requireUntruncated();
-            return super.transferTo(target, position);
-        }
-
-        /** Called by Netty's native transport before each write. */
-        @Override
-        public long position() {
-            try {
-                requireUntruncated();
-            } catch (IOException e) {
-                throw SharedFileRegion.<RuntimeException>unchecked(e);
-            }
-            return super.position();
-        }
-
-        /** Throws the exception unwrapped and undeclared: Netty closes the connection only for an IOException. */
-        @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-        private static <E extends Throwable> E unchecked(IOException e) throws E {
-            throw (E) e;
-        }
-
-        private void requireUntruncated() throws IOException {
-            long end = super.position() + count();
-            if (file.size() < end) {
-                throw new IOException("The log was cut while it was sent: " + end + " bytes were expected, "
-                        + file.size() + " are left");
-            }
-        }
-
-        @Override
-        protected void deallocate() {
-            // The file belongs to the log.
         }
     }
 }

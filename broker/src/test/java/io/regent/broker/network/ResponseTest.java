@@ -3,11 +3,16 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,19 +23,23 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.BaseRecords;
 import org.apache.kafka.common.record.FileRecords;
-import org.apache.kafka.common.record.LazyDownConversionRecords;
 import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +49,6 @@ class ResponseTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     private static final TopicPartition SECOND = new TopicPartition("orders", 1);
     private static final short FETCH_VERSION = 12;
-    private static final short OLD_FETCH_VERSION = 3;
 
     @TempDir
     Path directory;
@@ -115,22 +123,69 @@ class ResponseTest {
         }
     }
 
-    @Test
-    void recordsAreConvertedForAnOldClientAsTheyLeave() throws IOException {
-        try (FileRecords file = segment("log", 20, 50_000)) {
-            RequestHandler handler = request -> request.reply(response(
-                    new LazyDownConversionRecords(PARTITION, file, RecordBatch.MAGIC_VALUE_V1, 0, Time.SYSTEM)));
-            try (TestServer server = TestServer.start(handler);
-                    TestClient client = server.connect()) {
-                FetchResponse fetched = (FetchResponse) client.call(fetch(OLD_FETCH_VERSION), 1);
-                List<Long> offsets = new ArrayList<>();
-                for (Record record :
-                        recordsIn(fetched, PARTITION, OLD_FETCH_VERSION).records()) {
-                    assertThat(record.hasMagic(RecordBatch.MAGIC_VALUE_V1)).isTrue();
-                    offsets.add(record.offset());
-                }
-                assertThat(offsets).hasSize(20).isSorted();
+    @ParameterizedTest
+    @MethodSource("transports")
+    void aTransferKeepsItsFileWhenTheSegmentIsRemovedAndItsDescriptorReused(SocketTransport transport)
+            throws IOException {
+        FileRecords file = segment("log", 40, 100_000);
+        ByteBuffer expected = bytesOf(file);
+        try (TestServer server = new TestServer(transport, request -> request.reply(response(file)), Map.of());
+                Socket slow = new Socket()) {
+            slow.setReceiveBufferSize(16 * 1024);
+            slow.setSoTimeout(20_000);
+            slow.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
+            RequestHeader header = new RequestHeader(ApiKeys.FETCH, FETCH_VERSION, "slow", 1);
+            slow.getOutputStream().write(TestClient.framed(fetch(FETCH_VERSION), header, 1));
+            DataInputStream in = new DataInputStream(slow.getInputStream());
+            byte[] frame = new byte[in.readInt()];
+
+            file.deleteIfExists();
+            try (FileRecords successor = segment("successor", 40, 100_000)) {
+                in.readFully(frame);
+                assertThat(bytesOf(successor)).isNotEqualTo(expected);
             }
+
+            FetchResponse fetched = (FetchResponse) AbstractResponse.parseResponse(ByteBuffer.wrap(frame), header);
+            assertThat(((MemoryRecords) recordsIn(fetched, PARTITION, FETCH_VERSION)).buffer())
+                    .isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
+    void anotherFileUnderTheSegmentsNameIsNotSent(SocketTransport transport) throws IOException {
+        try (FileRecords file = segment("log", 4, 100_000);
+                FileRecords cleaned = segment("cleaned", 4, 100_000)) {
+            FileRecords slice = file.slice(0, file.sizeInBytes());
+            file.renameTo(directory.resolve("deleted").toFile());
+            cleaned.renameTo(slice.file());
+            try (TestServer server = new TestServer(transport, request -> request.reply(response(slice)), Map.of());
+                    TestClient client = server.connect()) {
+                FetchResponse fetched = (FetchResponse) client.call(fetch(FETCH_VERSION), 1);
+
+                assertThat(((MemoryRecords) recordsIn(fetched, PARTITION, FETCH_VERSION)).buffer())
+                        .isEqualTo(bytesOf(file));
+            }
+        }
+    }
+
+    @Test
+    void anUnreadResponseCountsItsSlicesButNotTheirRecords() throws IOException {
+        try (FileRecords file = segment("log", 1, 100_000)) {
+            BaseRecords[] slices = new BaseRecords[1_000];
+            Arrays.fill(slices, file);
+            RequestContext request = new RequestContext(
+                    new RequestHeader(ApiKeys.FETCH, FETCH_VERSION, "slow", 1),
+                    "connection",
+                    InetAddress.getLoopbackAddress(),
+                    KafkaPrincipal.ANONYMOUS,
+                    new ListenerName("PLAINTEXT"),
+                    SecurityProtocol.PLAINTEXT,
+                    ClientInformation.EMPTY,
+                    false);
+
+            assertThat(EncodedResponse.of(request, response(slices)).heldBytes())
+                    .isBetween(200_000L, 1_000_000L);
         }
     }
 

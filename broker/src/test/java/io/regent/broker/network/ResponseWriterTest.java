@@ -16,7 +16,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.apache.kafka.common.network.Send;
@@ -42,6 +44,11 @@ class ResponseWriterTest {
         return messages;
     }
 
+    private static Send fromSegment(FileRecords file) {
+        return new SendFromSegments(
+                file.toSend(), new HashMap<>(Map.of(file.channel(), file.file().toPath())));
+    }
+
     @Test
     void aChunkOfMemoryIsBoundedHoweverLargeTheResponse() throws IOException {
         byte[] bytes = new byte[3 * ResponseWriter.CHUNK_BYTES + 17];
@@ -63,7 +70,7 @@ class ResponseWriterTest {
     void recordsInAFileAreHandedToTheKernelAndTheFileOutlivesThem() throws IOException {
         try (FileRecords file = FileRecords.open(directory.resolve("log").toFile())) {
             file.append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1_000_000])));
-            Send send = file.toSend();
+            Send send = fromSegment(file);
             ResponseWriter writer = new ResponseWriter(send, context);
             List<Object> messages = new ArrayList<>();
             while (!writer.isCompleted()) {
@@ -83,7 +90,7 @@ class ResponseWriterTest {
     void eachWriteChecksThatTheLogWasNotTruncated() throws IOException {
         try (FileRecords file = FileRecords.open(directory.resolve("log").toFile())) {
             file.append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1_000])));
-            new ResponseWriter(file.toSend(), context).writeChunk();
+            new ResponseWriter(fromSegment(file), context).writeChunk();
             DefaultFileRegion region = (DefaultFileRegion) written().get(0);
             WritableByteChannel slow = Channels.newChannel(new ByteArrayOutputStream());
             assertThat(region.transferTo(slow, 0)).isPositive();
@@ -96,5 +103,22 @@ class ResponseWriterTest {
             assertThatThrownBy(region::position).isInstanceOf(IOException.class);
             region.release();
         }
+    }
+
+    @Test
+    void aRegionHasItsOwnDescriptorUntilItIsReleased() throws IOException {
+        FileRecords file = FileRecords.open(directory.resolve("log").toFile());
+        MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1_000]));
+        file.append(records);
+        new ResponseWriter(fromSegment(file), context).writeChunk();
+        DefaultFileRegion region = (DefaultFileRegion) written().get(0);
+
+        file.deleteIfExists();
+
+        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+        region.transferTo(Channels.newChannel(sent), 0);
+        assertThat(ByteBuffer.wrap(sent.toByteArray())).isEqualTo(records.buffer());
+        region.release();
+        assertThat(region.isOpen()).isFalse();
     }
 }

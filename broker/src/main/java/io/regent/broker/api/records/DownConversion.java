@@ -1,97 +1,153 @@
 package io.regent.broker.api.records;
 
-import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.TopicTraffic;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.ConvertedRecords;
+import org.apache.kafka.common.record.BaseRecords;
+import org.apache.kafka.common.record.FileLogInputStream.FileChannelRecordBatch;
+import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.record.BrokerCompressionType;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Converts records to the older message formats that old versions of Fetch require.
+ * Adapts a response to the message formats and codecs that old versions of Fetch know.
  *
- * <p>Stateless; called by the thread that answers the fetch. The converted records are held in memory, at most as many
- * bytes as the fetch may return. Only very old clients need it.
+ * <p>Called by the thread that builds the response. That converts only the first batch of each partition, to learn its
+ * size, and keeps none: {@link OldFormatRecords} are converted while they are sent.
  */
 final class DownConversion {
+    private static final Logger LOG = LoggerFactory.getLogger(DownConversion.class);
+
     private static final short LAST_WITH_FORMAT_0 = 1;
     private static final short LAST_WITH_FORMAT_1 = 3;
     private static final short FIRST_WITH_ZSTD = 10;
 
-    private DownConversion() {}
+    private final Function<TopicPartition, Optional<LogConfig>> configOf;
+    private final TopicTraffic traffic;
+    private final Executor converters;
+    private final PieceCache cache;
 
     /**
-     * Converts the records of every partition to the format of the response's version.
-     *
-     * @param logOf finds the partition's log, for its configuration
+     * @param configOf empty for a partition that has no log here
      * @param traffic counts the converted records
+     * @param converters the threads that convert while responses are sent; a connection has one task at most
      */
-    static void adapt(
+    DownConversion(
+            Function<TopicPartition, Optional<LogConfig>> configOf,
+            TopicTraffic traffic,
+            Executor converters,
+            PieceCache cache) {
+        this.configOf = configOf;
+        this.traffic = traffic;
+        this.converters = converters;
+        this.cache = cache;
+    }
+
+    /** @param maxBytes of the converted records together; only the first batch of the response may exceed it */
+    void adapt(
             FetchResponse response,
             short version,
-            Map<TopicIdPartition, FetchRequest.PartitionData> requested,
-            Function<TopicPartition, Optional<PartitionLog>> logOf,
-            TopicTraffic traffic) {
+            int maxBytes,
+            Map<TopicIdPartition, FetchRequest.PartitionData> requested) {
         if (version >= FIRST_WITH_ZSTD) {
             return;
         }
+        int usedBytes = 0;
         for (FetchableTopicResponse topic : response.data().responses()) {
-            topic.partitions().replaceAll(partition -> {
-                TopicPartition id = new TopicPartition(topic.topic(), partition.partitionIndex());
-                TopicIdPartition key = new TopicIdPartition(topic.topicId(), id);
-                return logOf.apply(id)
-                        .map(log -> adapt(key, partition, version, requested.get(key), log.config(), traffic))
-                        .orElse(partition);
-            });
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                PartitionData partition = topic.partitions().get(i);
+                TopicIdPartition id = new TopicIdPartition(topic.topicId(), partition.partitionIndex(), topic.topic());
+                Errors error = refusal(id, partition, version);
+                if (error == Errors.NONE && version <= LAST_WITH_FORMAT_1) {
+                    error = convert(id, partition, version, requested.get(id), new Room(maxBytes, usedBytes));
+                }
+                if (error == Errors.NONE) {
+                    usedBytes += FetchResponse.recordsSize(partition);
+                } else {
+                    topic.partitions().set(i, FetchHandler.refusal(id, error));
+                }
+            }
         }
     }
 
-    private static FetchResponseData.PartitionData adapt(
+    /** What is left of the response's limit. */
+    private record Room(int maxBytes, int usedBytes) {
+        /** The size to announce: a client makes progress only with the whole first batch, which may have grown. */
+        int sizeFor(int storedBytes, int firstBatchBytes) {
+            int size = Math.min(Math.max(storedBytes, firstBatchBytes), maxBytes - usedBytes);
+            if (size >= firstBatchBytes) {
+                return size;
+            }
+            return usedBytes == 0 ? firstBatchBytes : 0;
+        }
+    }
+
+    private Errors refusal(TopicIdPartition id, PartitionData partition, short version) {
+        Optional<LogConfig> config = configOf.apply(id.topicPartition());
+        if (config.isEmpty()) {
+            // With records, the replica was removed after they were read.
+            return FetchResponse.recordsSize(partition) > 0 ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE;
+        }
+        if (config.get().compressionType == BrokerCompressionType.ZSTD) {
+            return Errors.UNSUPPORTED_COMPRESSION_TYPE;
+        }
+        boolean refused = version <= LAST_WITH_FORMAT_1 && !config.get().messageDownConversionEnable;
+        return refused ? Errors.UNSUPPORTED_VERSION : Errors.NONE;
+    }
+
+    /** Replaces the partition's records, or returns its error. */
+    private Errors convert(
             TopicIdPartition id,
-            FetchResponseData.PartitionData partition,
+            PartitionData partition,
             short version,
             FetchRequest.PartitionData requested,
-            LogConfig config,
-            TopicTraffic traffic) {
-        if (config.compressionType == BrokerCompressionType.ZSTD) {
-            return FetchHandler.refusal(id, Errors.UNSUPPORTED_COMPRESSION_TYPE);
-        }
-        if (version > LAST_WITH_FORMAT_1) {
-            return partition;
-        }
-        if (!config.messageDownConversionEnable) {
-            return FetchHandler.refusal(id, Errors.UNSUPPORTED_VERSION);
-        }
-        if (FetchResponse.recordsSize(partition) == 0) {
-            return partition;
+            Room room) {
+        if (!(partition.records() instanceof FileRecords stored)) {
+            return Errors.NONE;
         }
         byte format = version > LAST_WITH_FORMAT_0 ? RecordBatch.MAGIC_VALUE_V1 : RecordBatch.MAGIC_VALUE_V0;
         try {
-            Records stored = FetchResponse.recordsOrFail(partition);
-            ConvertedRecords<?> converted = stored.downConvert(format, requested.fetchOffset, Time.SYSTEM);
-            int count = converted.recordConversionStats().numRecordsConverted();
-            traffic.convertedForConsumer(id.topic(), count);
-            // Without a record to convert, the stored bytes come back. A part of a batch tells the client that its
-            // limit is too
-            // low, but it could not read whole ones, such as the markers of transactions.
-            boolean unreadable = count == 0 && stored.batchIterator().hasNext();
-            return partition.setRecords(unreadable ? MemoryRecords.EMPTY : converted.records());
-        } catch (UnsupportedCompressionTypeException tooNew) {
-            return FetchHandler.refusal(id, Errors.UNSUPPORTED_COMPRESSION_TYPE);
+            partition.setRecords(
+                    converted(id.topic(), new ConvertedPiece.Source(stored, requested.fetchOffset, format), room));
+            return Errors.NONE;
+        } catch (UnsupportedCompressionTypeException | CorruptRecordException e) {
+            return Errors.forException(e);
+        } catch (KafkaException e) {
+            // These versions do not know KAFKA_STORAGE_ERROR.
+            LOG.warn("Cannot convert the records of {}: {}. The consumer will fetch them again", id, e.toString());
+            return Errors.NOT_LEADER_OR_FOLLOWER;
         }
+    }
+
+    private BaseRecords converted(String topic, ConvertedPiece.Source source, Room room) {
+        Iterator<FileChannelRecordBatch> batches = source.stored().batchIterator();
+        if (!batches.hasNext()) {
+            // The beginning of a batch tells the client that its limit is too low.
+            return source.stored();
+        }
+        int start = batches.next().position();
+        int firstBatchBytes = source.convert(start, 1).size();
+        int size = firstBatchBytes == 0 ? 0 : room.sizeFor(source.stored().sizeInBytes(), firstBatchBytes);
+        return size == 0
+                ? MemoryRecords.EMPTY
+                : new OldFormatRecords(
+                        source, start, size, converters, cache, count -> traffic.convertedForConsumer(topic, count));
     }
 }

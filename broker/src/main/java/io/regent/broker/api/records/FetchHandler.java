@@ -3,15 +3,22 @@ package io.regent.broker.api.records;
 import io.regent.broker.api.records.session.FetchContext;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.ReplicaManager;
+import io.regent.broker.replica.serving.PendingFetch;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -20,6 +27,7 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.replica.ClientMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.utils.ThreadUtils;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.FetchPartitionData;
@@ -30,7 +38,17 @@ import org.apache.kafka.storage.internals.log.FetchPartitionData;
  * <p>Called by request threads; a fetch that finds fewer than min.bytes is answered later, by another thread. Records
  * are sent from the log's files, except to old clients that need an older format.
  */
-public final class FetchHandler implements RequestHandler {
+public final class FetchHandler implements RequestHandler, AutoCloseable {
+    /** For the waiting fetches of consumers, and as much for those of followers, whom consumers must not displace. */
+    static final int WAITS_SHARE_OF_HEAP = 8;
+
+    private static final int CONVERTED_SHARE_OF_HEAP = 16;
+
+    /** Each needs memory for a batch and its conversion. They start with the first old consumer. */
+    private static final int CONVERTER_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 4);
+
+    private static final long ABANDONED_CHECK_INTERVAL_MS = 1_000;
+
     /** Older clients do not know KAFKA_STORAGE_ERROR. */
     private static final short FIRST_WITH_STORAGE_ERROR = 6;
 
@@ -41,13 +59,39 @@ public final class FetchHandler implements RequestHandler {
     private final MetadataCache metadata;
     private final FetchSessions sessions;
     private final int maxBytes;
+    private final WaitingFetches waitingConsumers;
+    private final WaitingFetches waitingFollowers;
+    private final DownConversion conversion;
+    private final ExecutorService converters = Executors.newFixedThreadPool(
+            CONVERTER_THREADS, ThreadUtils.createThreadFactory("fetch-converter-%d", true));
+    private final ScheduledExecutorService abandonedCheck =
+            Executors.newSingleThreadScheduledExecutor(ThreadUtils.createThreadFactory("fetch-abandoned-check", true));
 
     /** @param maxBytes fetch.max.bytes: the maximum size of a response, unless its first batch alone is larger */
     public FetchHandler(ReplicaManager replicas, MetadataCache metadata, FetchSessions sessions, int maxBytes) {
+        this(replicas, metadata, sessions, maxBytes, Runtime.getRuntime().maxMemory());
+    }
+
+    FetchHandler(
+            ReplicaManager replicas, MetadataCache metadata, FetchSessions sessions, int maxBytes, long heapBytes) {
         this.replicas = replicas;
         this.metadata = metadata;
         this.sessions = sessions;
         this.maxBytes = maxBytes;
+        this.waitingConsumers = new WaitingFetches(heapBytes / WAITS_SHARE_OF_HEAP);
+        this.waitingFollowers = new WaitingFetches(heapBytes / WAITS_SHARE_OF_HEAP);
+        this.conversion = new DownConversion(
+                id -> replicas.partitions().log(id).map(PartitionLog::config),
+                replicas.traffic(),
+                converters,
+                new PieceCache(heapBytes / CONVERTED_SHARE_OF_HEAP));
+        for (WaitingFetches waiting : List.of(waitingConsumers, waitingFollowers)) {
+            var unused = abandonedCheck.scheduleWithFixedDelay(
+                    waiting::endAbandoned,
+                    ABANDONED_CHECK_INTERVAL_MS,
+                    ABANDONED_CHECK_INTERVAL_MS,
+                    TimeUnit.MILLISECONDS);
+        }
     }
 
     @Override
@@ -70,10 +114,20 @@ public final class FetchHandler implements RequestHandler {
             request.reply(context.respond(refused));
             return;
         }
-        Responses.sendWhenDone(
-                replicas.fetches().fetch(params(request, body), wanted),
-                request,
-                read -> response(request, context, wanted, read, refused));
+        FetchParams params = params(request, body);
+        PendingFetch fetch = replicas.fetches().fetch(params, wanted);
+        Responses.sendWhenDone(fetch, request, read -> response(request, params, context, wanted, read, refused));
+        if (!fetch.isDone()) {
+            WaitingFetches waiting = body.isFromFollower() ? waitingFollowers : waitingConsumers;
+            waiting.add(fetch, WaitingFetches.bytesOf(body, wanted.size() + refused.size()), request::isConnected);
+        }
+    }
+
+    /** Ends its threads once they are idle. An interrupt would close the files that they read. */
+    @Override
+    public void close() {
+        abandonedCheck.shutdown();
+        converters.shutdown();
     }
 
     /** The protocol allows null for the records, but not all clients can read that. */
@@ -104,6 +158,7 @@ public final class FetchHandler implements RequestHandler {
 
     private FetchResponse response(
             Request request,
+            FetchParams params,
             FetchContext context,
             Map<TopicIdPartition, FetchRequest.PartitionData> wanted,
             Map<TopicIdPartition, FetchPartitionData> read,
@@ -138,7 +193,7 @@ public final class FetchHandler implements RequestHandler {
                                 .setHost(node.host())
                                 .setPort(node.port())
                                 .setRack(node.rack())));
-        DownConversion.adapt(response, version, wanted, replicas.partitions()::log, replicas.traffic());
+        conversion.adapt(response, version, params.maxBytes, wanted);
         count(request.body(FetchRequest.class), response, read);
         return response;
     }

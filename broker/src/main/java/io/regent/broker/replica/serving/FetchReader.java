@@ -1,5 +1,6 @@
 package io.regent.broker.replica.serving;
 
+import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionReader;
@@ -44,12 +45,16 @@ public final class FetchReader {
     }
 
     /**
-     * One partition's part of a fetch.
+     * Where a fetch offset is in a log. {@link FetchCompletion} counts from there the bytes that were appended later.
      *
-     * @param position of the fetch offset in the log, from which {@link FetchCompletion} counts the bytes that were
-     *     appended later
+     * @param log the one that was read: a position means nothing in a log that has replaced it
      */
-    record PartitionRead(FetchPartitionData data, LogOffsetMetadata position) {
+    record Position(Optional<PartitionLog> log, LogOffsetMetadata offset) {
+        static final Position UNKNOWN = new Position(Optional.empty(), LogOffsetMetadata.UNKNOWN_OFFSET_METADATA);
+    }
+
+    /** One partition's part of a fetch. */
+    record PartitionRead(FetchPartitionData data, Position position) {
         int bytes() {
             return data.records.sizeInBytes();
         }
@@ -105,9 +110,11 @@ public final class FetchReader {
             }
             boolean heldBack =
                     params.isFromFollower() && context.throttles().holdsBackServing(partition, params.replicaId);
+            // Taken first: if the log is replaced during the read, a waiting fetch reads again.
+            Optional<PartitionLog> log = partition.log();
             LogReadInfo info = reader.read(
                     params, wanted, heldBack ? PartitionReader.Limits.NO_RECORDS : limits, recordProgress, nowMs);
-            return found(info, params, partition);
+            return found(info, params, partition, log);
         } catch (ApiException e) {
             return failed(Errors.forException(e));
         } catch (RuntimeException e) {
@@ -125,7 +132,8 @@ public final class FetchReader {
         }
     }
 
-    private static PartitionRead found(LogReadInfo info, FetchParams params, Partition partition) {
+    private static PartitionRead found(
+            LogReadInfo info, FetchParams params, Partition partition, Optional<PartitionLog> log) {
         // Below Fetch version 3 a client cannot use the beginning of a batch that is longer than its limit.
         boolean useless = !params.hardMaxBytesLimit() && info.fetchedData.firstEntryIncomplete;
         Records records = useless ? MemoryRecords.EMPTY : info.fetchedData.records;
@@ -140,7 +148,7 @@ public final class FetchReader {
                         info.fetchedData.abortedTransactions,
                         OptionalInt.empty(),
                         params.isFromFollower() && partition.isAdding(params.replicaId)),
-                info.fetchedData.fetchOffsetMetadata);
+                new Position(log, info.fetchedData.fetchOffsetMetadata));
     }
 
     private static PartitionRead redirected(LogOffsetSnapshot offsets, OptionalInt elsewhere) {
@@ -155,7 +163,7 @@ public final class FetchReader {
                         Optional.empty(),
                         elsewhere,
                         false),
-                LogOffsetMetadata.UNKNOWN_OFFSET_METADATA);
+                Position.UNKNOWN);
     }
 
     private static PartitionRead failed(Errors error) {
@@ -171,6 +179,6 @@ public final class FetchReader {
                         Optional.empty(),
                         OptionalInt.empty(),
                         false),
-                LogOffsetMetadata.UNKNOWN_OFFSET_METADATA);
+                Position.UNKNOWN);
     }
 }

@@ -5,7 +5,6 @@ import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.serving.FetchReader.PartitionRead;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.storage.internals.log.FetchParams;
@@ -32,16 +31,28 @@ public final class Fetches {
      * @param wanted in the order in which the size limit is spent
      * @return each partition's data or error, in that order, once there is enough or the wait is over
      */
-    public CompletableFuture<Map<TopicIdPartition, FetchPartitionData>> fetch(
-            FetchParams params, Map<TopicIdPartition, FetchRequest.PartitionData> wanted) {
+    public PendingFetch fetch(FetchParams params, Map<TopicIdPartition, FetchRequest.PartitionData> wanted) {
         Map<TopicIdPartition, PartitionRead> reads = reader.read(params, wanted, true);
         reads.keySet().forEach(id -> context.traffic().fetchRequested(id.topic()));
         if (FetchCompletion.isDone(params, reads.values())) {
-            return CompletableFuture.completedFuture(answer(params, reads));
+            PendingFetch done = new PendingFetch(() -> {});
+            done.complete(answer(params, reads));
+            return done;
         }
         DelayedFetch delayed = new DelayedFetch(reader, partitions, context.throttles(), params, wanted, reads);
         context.operations().fetch().tryCompleteElseWatch(delayed);
-        return delayed.result().thenApply(laterReads -> answer(params, laterReads));
+        PendingFetch pending = new PendingFetch(() -> {
+            // Not left to the thread of the timeouts: fetches could then arrive faster than their memory is freed.
+            delayed.stop();
+            context.operations().fetch().tryCompleteElseWatch(delayed);
+        });
+        var unused = delayed.result()
+                .thenAccept(laterReads -> pending.complete(answer(params, laterReads)))
+                .exceptionally(failure -> {
+                    pending.completeExceptionally(failure);
+                    return null;
+                });
+        return pending;
     }
 
     private Map<TopicIdPartition, FetchPartitionData> answer(

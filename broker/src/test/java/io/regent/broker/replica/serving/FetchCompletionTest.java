@@ -36,7 +36,7 @@ class FetchCompletionTest {
                         Optional.empty(),
                         OptionalInt.empty(),
                         false),
-                LogOffsetMetadata.UNKNOWN_OFFSET_METADATA);
+                FetchReader.Position.UNKNOWN);
     }
 
     @Test

@@ -1,0 +1,97 @@
+package io.regent.broker.api.records;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
+import org.apache.kafka.common.record.CompressionType;
+import org.apache.kafka.common.record.FileLogInputStream.FileChannelRecordBatch;
+import org.apache.kafka.common.record.FileRecords;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.Record;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.utils.BufferSupplier;
+import org.apache.kafka.common.utils.ByteBufferOutputStream;
+import org.apache.kafka.common.utils.CloseableIterator;
+
+/**
+ * Some consecutive batches of a log in an old message format.
+ *
+ * @param bytes empty if no batch is left that the format can express
+ * @param records how many were converted; those stored in an old format need not be
+ * @param endPosition where the next piece begins in the segment's file
+ */
+record ConvertedPiece(ByteBuffer bytes, int records, int endPosition) {
+    /** The records that a fetch from {@code fetchOffset} has read, and the format that its client needs. */
+    record Source(FileRecords stored, long fetchOffset, byte format) {
+        /**
+         * Converts whole batches until there are {@code minBytes}. The same arguments give the same bytes. Reads the
+         * file, so it may block.
+         *
+         * @param position of the first batch in the segment's file
+         * @throws UnsupportedCompressionTypeException if the piece would begin with a batch in zstd
+         * @throws org.apache.kafka.common.KafkaException if the file was closed or truncated
+         */
+        ConvertedPiece convert(int position, int minBytes) {
+            ByteBufferOutputStream out = new ByteBufferOutputStream(Math.min(minBytes, stored.sizeInBytes()));
+            BufferSupplier buffers = BufferSupplier.create();
+            int records = 0;
+            int end = position;
+            for (FileChannelRecordBatch batch : stored.batchesFrom(position)) {
+                if (batch.compressionType() == CompressionType.ZSTD) {
+                    if (out.position() > 0) {
+                        break;
+                    }
+                    throw new UnsupportedCompressionTypeException("Message format " + format + " has no zstd");
+                }
+                if (batch.magic() <= format) {
+                    out.ensureRemaining(batch.sizeInBytes());
+                    batch.writeTo(out.buffer());
+                } else if (!batch.isControlBatch()) {
+                    records += convert(batch, out, buffers);
+                }
+                end = batch.position() + batch.sizeInBytes();
+                if (out.position() >= minBytes) {
+                    break;
+                }
+            }
+            return new ConvertedPiece(out.buffer().flip(), records, end);
+        }
+
+        /** Record by record, since a batch may be a thousand times as large once it is decompressed. */
+        private int convert(RecordBatch batch, ByteBufferOutputStream out, BufferSupplier buffers) {
+            MemoryRecordsBuilder builder = null;
+            try (CloseableIterator<Record> records = batch.streamingIterator(buffers)) {
+                while (records.hasNext()) {
+                    Record record = records.next();
+                    // Old clients skip earlier records only inside a compressed message.
+                    if (batch.isCompressed() || record.offset() >= fetchOffset) {
+                        builder = builder == null ? builderFor(batch, record.offset()) : builder;
+                        builder.appendWithOffset(record.offset(), record.timestamp(), record.key(), record.value());
+                    }
+                }
+            }
+            if (builder == null) {
+                return 0;
+            }
+            out.write(builder.build().buffer());
+            return builder.numRecords();
+        }
+
+        private MemoryRecordsBuilder builderFor(RecordBatch batch, long firstOffset) {
+            boolean appendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
+            return MemoryRecords.builder(
+                    ByteBuffer.allocate(batch.sizeInBytes()),
+                    format,
+                    Compression.of(batch.compressionType()).build(),
+                    batch.timestampType(),
+                    firstOffset,
+                    appendTime ? batch.maxTimestamp() : RecordBatch.NO_TIMESTAMP);
+        }
+    }
+
+    int size() {
+        return bytes.remaining();
+    }
+}

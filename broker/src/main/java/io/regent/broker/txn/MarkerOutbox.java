@@ -73,6 +73,8 @@ final class MarkerOutbox {
         final Set<TopicPartition> redirected = new HashSet<>();
 
         CompletableFuture<?> response = CompletableFuture.completedFuture(null);
+        /** How many requests were sent. */
+        long requests;
     }
 
     private final PartitionLeaders leaders;
@@ -195,10 +197,11 @@ final class MarkerOutbox {
                 .map(entry -> marker(entry.getKey(), entry.getValue()))
                 .toList();
         CompletableFuture<Map<Long, Map<TopicPartition, Errors>>> response = link.send(broker, markers);
+        long number = ++backlog.requests;
         backlog.response = response;
         backlog.redirected.clear();
         turns.when(response, (errors, failure) -> {
-            if (!response.equals(backlog.response)) {
+            if (number != backlog.requests) {
                 // It was cancelled, and the broker has a newer request.
                 return;
             }

@@ -143,10 +143,13 @@ final class LogAppender {
      * @throws UnexpectedAppendOffsetException when the records begin below the log end
      */
     LogAppendInfo asFollower(MemoryRecords records, LogAppendInfo info) throws IOException {
-        if (info.firstOrLastOffsetOfFirstBatch() < store.endOffset()) {
-            long first = info.firstOffset() == BatchChecks.UNKNOWN_OFFSET
-                    ? records.batches().iterator().next().baseOffset()
-                    : info.firstOffset();
+        // The first offset of a batch before v2 is known only by decompressing it. It is needed for an empty log, whose
+        // start
+        // may be within the batch: a segment must hold no offset below its own.
+        boolean mayOverlap = info.firstOrLastOffsetOfFirstBatch() < store.endOffset()
+                || store.endOffset() == watermarks.logStartOffset();
+        long first = mayOverlap ? records.firstBatch().baseOffset() : info.firstOrLastOffsetOfFirstBatch();
+        if (first < store.endOffset()) {
             throw new UnexpectedAppendOffsetException(
                     "Records " + first + " to " + info.lastOffset() + " of " + store.topicPartition()
                             + " begin below the log end " + store.endOffset(),

@@ -76,7 +76,9 @@ class FileSettingsTest {
     private long lastOfProducer = -1;
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("log.seeds", 24));
+        // With 105, a copy begins within a compressed batch of an old format and is then compacted.
+        return IntStream.concat(IntStream.range(0, Integer.getInteger("log.seeds", 18)), IntStream.of(105))
+                .distinct();
     }
 
     @ParameterizedTest

@@ -137,8 +137,9 @@ class SmallHeapIT {
         assertThat(output()).doesNotContain("MemoryError");
     }
 
+    /** The suffix scatters the hashes. Without it, the client needs minutes to parse the response. */
     private static List<String> names(int count) {
-        return IntStream.range(0, count).mapToObj(i -> "unknown-" + i).toList();
+        return IntStream.range(0, count).mapToObj(i -> "t-" + i + "-events").toList();
     }
 
     private Map<Errors, Integer> errorsOf(AbstractRequest request) throws IOException {

@@ -205,6 +205,11 @@ public final class Partition {
         }
     }
 
+    /** Whether another broker may lead by now, unknown to this one. It lasts until the controller confirms the leader. */
+    public boolean isFenced() {
+        return !context.trustedEpochs().test(confirmedBrokerEpoch);
+    }
+
     private void lead(PartitionLog own, LeaderAndIsrPartitionState state) {
         // An epoch counts even if this log gets no records in it. After quick elections a follower may have records of
         // such an epoch, and truncates correctly only if it learns where the epoch began (KIP-279).
@@ -314,7 +319,7 @@ public final class Partition {
             MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
         return underRead(() -> {
             LeaderState state = leader.orElseThrow(this::notLeader);
-            if (!context.trustedEpochs().test(confirmedBrokerEpoch)) {
+            if (isFenced()) {
                 throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " refuses writes to "
                         + topicPartition + " until the controller confirms that it still leads");
             }

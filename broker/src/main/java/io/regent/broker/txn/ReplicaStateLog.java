@@ -75,6 +75,11 @@ final class ReplicaStateLog implements StateLog, AutoCloseable {
     }
 
     @Override
+    public boolean isFenced(int partition) {
+        return partitions.find(id(partition)).map(Partition::isFenced).orElse(true);
+    }
+
+    @Override
     public CompletableFuture<Loaded> load(int partition) {
         CompletableFuture<Loaded> loaded = new CompletableFuture<>();
         try {

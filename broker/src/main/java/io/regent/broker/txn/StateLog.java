@@ -31,6 +31,9 @@ interface StateLog {
      */
     OptionalLong replicatedOffset(int partition, int sinceLeaderEpoch);
 
+    /** Whether this broker may have been replaced as the partition's leader, and has not been notified yet. */
+    boolean isFenced(int partition);
+
     /** Reads a whole partition. It fails when the log cannot be read, or is led by another broker. */
     CompletableFuture<Loaded> load(int partition);
 }

@@ -78,11 +78,11 @@ final class StatePartition {
     }
 
     /**
-     * Whether the replica has been the leader ever since the election. It learns of a change before the coordinator
+     * Whether the replica has been the leader ever since the election, and is not fenced. It learns of a change before the coordinator
      * does, and another broker may have changed the ids by then.
      */
     boolean isStillLed(StateLog log) {
-        return log.replicatedOffset(number, electedInEpoch).isPresent();
+        return log.replicatedOffset(number, electedInEpoch).isPresent() && !log.isFenced(number);
     }
 
     void serve() {

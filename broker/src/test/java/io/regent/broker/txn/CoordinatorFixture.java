@@ -60,6 +60,7 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
 
     Optional<Errors> refusal = Optional.empty();
     int maxBatchBytes = 10_000;
+    boolean fenced;
     long endOffset;
 
     private final Deque<Runnable> tasks = new ArrayDeque<>();
@@ -225,6 +226,11 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     @Override
     public int maxBatchBytes(int partition) {
         return maxBatchBytes;
+    }
+
+    @Override
+    public boolean isFenced(int partition) {
+        return fenced;
     }
 
     @Override

@@ -231,6 +231,17 @@ class CoordinatorTest {
                 .isEqualTo(TransactionState.COMPLETE_COMMIT);
     }
 
+    @Test
+    void aFencedCoordinatorServesNothingUntilItsRoleIsConfirmed() {
+        coordinator.begin("transfer", ORDERS);
+
+        coordinator.fenced = true;
+        assertThat(coordinator.find("transfer").error()).isEqualTo(Errors.NOT_COORDINATOR);
+
+        coordinator.fenced = false;
+        assertThat(coordinator.find("transfer").error()).isEqualTo(Errors.NONE);
+    }
+
     /** Another coordinator may have added the partition: a verification would fail a healthy transaction. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -130,6 +130,11 @@ final class SimBroker implements StateLog, PartitionLeaders {
     }
 
     @Override
+    public boolean isFenced(int partition) {
+        return false;
+    }
+
+    @Override
     public OptionalLong replicatedOffset(int partition, int sinceLeaderEpoch) {
         if (!replica.leads || replica.ledSince > sinceLeaderEpoch) {
             return OptionalLong.empty();

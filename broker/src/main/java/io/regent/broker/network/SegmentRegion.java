@@ -51,7 +51,6 @@ final class SegmentRegion extends DefaultFileRegion {
      * The JDK shows the identity of an open file only by refusing two locks that overlap. Each thread locks a byte of its
      * own, beyond the end of any segment.
      */
-    @SuppressWarnings("try") // The second lock is only attempted.
     private static boolean isSameFile(FileChannel segment, FileChannel other) throws IOException {
         long position = Integer.MAX_VALUE + Thread.currentThread().threadId();
         try (FileLock held = other.tryLock(position, 1, true)) {

@@ -170,7 +170,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         int bytes = assembler.announcedBytes();
         return memory == null
                 || (long) exchanges.unhandledBytes() + bytes <= ReadAhead.ALWAYS_ALLOWED_BYTES
-                || memoryTurn.admits(memory, bytes);
+                || memoryTurn.admits(memory, bytes, staysIncomplete() && transfers.isCrowded());
+    }
+
+    private boolean staysIncomplete() {
+        return assembler.missingBytes() > (unread == null ? 0 : unread.readableBytes());
     }
 
     private void receive(ByteBuffer frame, ByteBuf behind) {

@@ -29,9 +29,13 @@ final class MemoryTurn {
         this.resume = resume;
     }
 
-    /** Whether a request of this size may be read now. If not, the connection is queued. */
-    boolean admits(RequestMemory memory, int bytes) {
-        if (!waiting && turn == null && memory.isFull()) {
+    /**
+     * Whether a request of this size may be read now. If not, the connection is queued.
+     *
+     * @param crowded whether it needs a turn even if the memory is not full, so that few requests are read at a time
+     */
+    boolean admits(RequestMemory memory, int bytes, boolean crowded) {
+        if (!waiting && turn == null && (crowded || memory.isFull())) {
             waiting = true;
             memory.await(() -> beginLater(memory, bytes), bytes);
         }

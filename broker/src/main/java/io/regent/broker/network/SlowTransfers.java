@@ -36,10 +36,15 @@ final class SlowTransfers {
     /** These are about to free their memory; nobody else is dropped for it. */
     private final Set<Holder> leaving = new HashSet<>();
 
-    private long totalBytes;
+    private volatile long totalBytes;
 
     SlowTransfers(long limitBytes) {
         this.limitBytes = limitBytes;
+    }
+
+    /** From a third of the limit, large requests are read in turns: side by side they would exceed it, however healthy. */
+    boolean isCrowded() {
+        return totalBytes > limitBytes / 3;
     }
 
     /** Sets what a connection holds. Its transfer begins with the first call. */

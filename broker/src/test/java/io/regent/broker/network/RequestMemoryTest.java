@@ -168,6 +168,35 @@ class RequestMemoryTest {
         assertThat(healthy.receive(header)).isNotNull();
     }
 
+    /** Side by side they would take 100 MB, and some of them would be dropped. */
+    @Test
+    void largeRequestsOfManyProducersAreCompletedInTurns() throws IOException {
+        int producers = 100;
+        start(SocketTransport.preferred());
+        byte[] request = framed(produce(0, LIMIT_BYTES - 1_000), 1);
+        byte[] beginning = Arrays.copyOf(request, request.length - 1);
+        CountDownLatch begun = new CountDownLatch(1);
+        try (ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < producers; i++) {
+                TestClient producer = connect();
+                var unused = senders.submit(() -> {
+                    producer.sendRaw(beginning);
+                    begun.await();
+                    producer.sendRaw(new byte[] {request[request.length - 1]});
+                    return null;
+                });
+            }
+            disk.countDown();
+            try {
+                await().until(() -> server.transferBytes() > 20 * LIMIT_BYTES);
+                await().during(Duration.ofMillis(500)).until(() -> server.transferBytes() < 50 * LIMIT_BYTES);
+            } finally {
+                begun.countDown();
+            }
+        }
+        await().until(() -> handled.get() == producers);
+    }
+
     private void fillMemory() throws IOException {
         connect().send(produce(0, LIMIT_BYTES / 2), 0);
         connect().send(produce(0, LIMIT_BYTES / 2), 0);

@@ -53,10 +53,7 @@ final class GroupRecordLoader {
         MemoryRecords read = scan.next();
         while (!target.hasResigned() && read.sizeInBytes() > 0) {
             for (RecordBatch batch : read.batches()) {
-                for (Record entry : batch) {
-                    records++;
-                    replay(batch, entry);
-                }
+                records += LogScan.forEachRecord(batch, entry -> replay(batch, entry));
             }
             read = scan.next();
         }

@@ -2,11 +2,14 @@ package io.regent.broker.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
+import org.apache.kafka.common.utils.CloseableIterator;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 
 /** Reads a log from its start to its end, piece by piece into one buffer. Used by one thread. */
@@ -63,5 +66,16 @@ public final class LogScan {
         buffer.clear().limit(onDisk.sizeInBytes());
         onDisk.readInto(buffer, 0);
         return MemoryRecords.readableRecords(buffer);
+    }
+
+    /** Passes on each record of a batch, and returns their number. Iterating over the batch itself would allocate the codec's buffers anew. */
+    public static int forEachRecord(RecordBatch batch, Consumer<Record> action) {
+        int count = 0;
+        try (CloseableIterator<Record> records = batch.streamingIterator(DecompressionBuffers.SHARED)) {
+            for (; records.hasNext(); count++) {
+                action.accept(records.next());
+            }
+        }
+        return count;
     }
 }

@@ -19,6 +19,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,9 +103,8 @@ final class ReplicaStateLog implements StateLog, AutoCloseable {
         Map<String, TransactionMetadata> ids = new LinkedHashMap<>();
         long records = 0;
         for (MemoryRecords read = scan.next(); !closed && read.sizeInBytes() > 0; read = scan.next()) {
-            for (Record entry : read.records()) {
-                records++;
-                take(entry, partition, ids);
+            for (RecordBatch batch : read.batches()) {
+                records += LogScan.forEachRecord(batch, entry -> take(entry, partition, ids));
             }
         }
         LOG.info(

@@ -5,24 +5,26 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * A clock for intervals: {@link #milliseconds} does not follow when the wall clock is set. Its readings must not be
+ * A clock for intervals: {@link #milliseconds} starts at the wall-clock time, and does not follow when that is set. Its readings must not be
  * stored, sent, or compared with those of another clock. Any thread may call it.
  */
 public final class MonotonicTime implements Time {
-    /** The first reading. It is large, so that 0 can stand for a time that is longer ago than any timeout. */
-    private static final long START_MS = 1L << 40;
+    /** So that 0 is longer ago than any timeout, also on a machine that starts in 1970. */
+    private static final long MIN_START_MS = 1L << 40;
 
     private final Time source;
+    private final long startMs;
     private final long startNanos;
 
     public MonotonicTime(Time source) {
         this.source = source;
+        this.startMs = Math.max(MIN_START_MS, source.milliseconds());
         this.startNanos = source.nanoseconds();
     }
 
     @Override
     public long milliseconds() {
-        return START_MS + TimeUnit.NANOSECONDS.toMillis(source.nanoseconds() - startNanos);
+        return startMs + TimeUnit.NANOSECONDS.toMillis(source.nanoseconds() - startNanos);
     }
 
     /** For comparisons with stored timestamps. */

@@ -188,4 +188,13 @@ class GroupRoleChangesTest {
         groups.replicate();
         assertThat(now(later)).isEqualTo(Errors.NONE);
     }
+
+    @Test
+    void commitsAreRefusedWhileTooManyWritesWaitForReplication() {
+        for (int write = 0; write < UnreplicatedWrites.MAX_WRITES; write++) {
+            assertThat(groups.commit(COMMITTING, 0, write)).isNotDone();
+        }
+
+        assertThat(now(groups.commit(COMMITTING, 0, 0))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    }
 }

@@ -36,6 +36,9 @@ final class SlowTransfers {
     /** These are about to free their memory; nobody else is dropped for it. */
     private final Set<Holder> leaving = new HashSet<>();
 
+    /** The one transfer that is larger than the limit and not counted, such as the configs of all topics; null if there is none. */
+    private Holder oversized;
+
     private volatile long totalBytes;
 
     SlowTransfers(long limitBytes) {
@@ -49,17 +52,34 @@ final class SlowTransfers {
 
     /** Sets what a connection holds. Its transfer begins with the first call. */
     synchronized void hold(Holder holder, long bytes) {
-        if (leaving.contains(holder)) {
+        if (leaving.contains(holder) || holder.equals(oversized)) {
+            return;
+        }
+        if (bytes > limitBytes) {
+            if (oversized != null) {
+                drop(
+                        oversized,
+                        "only one transfer at a time may be larger than " + limitBytes
+                                + " bytes, and a newer one has begun");
+            }
+            release(holder);
+            oversized = holder;
             return;
         }
         totalBytes += bytes - Objects.requireNonNullElse(holders.put(holder, bytes), 0L);
         while (totalBytes > limitBytes) {
             Holder dropped = nextToDrop();
-            dropped.drop("unfinished requests and unread responses take more than " + limitBytes + " bytes, and its "
-                    + holders.get(dropped) + " bytes are among the oldest");
-            release(dropped);
-            leaving.add(dropped);
+            drop(
+                    dropped,
+                    "unfinished requests and unread responses take more than " + limitBytes + " bytes, and its "
+                            + holders.get(dropped) + " bytes are among the oldest");
         }
+    }
+
+    private void drop(Holder holder, String reason) {
+        holder.drop(reason);
+        release(holder);
+        leaving.add(holder);
     }
 
     /**
@@ -86,6 +106,9 @@ final class SlowTransfers {
     /** The connection's transfer has ended. */
     synchronized void release(Holder holder) {
         leaving.remove(holder);
+        if (holder.equals(oversized)) {
+            oversized = null;
+        }
         totalBytes -= Objects.requireNonNullElse(holders.remove(holder), 0L);
     }
 

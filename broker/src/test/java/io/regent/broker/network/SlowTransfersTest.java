@@ -55,6 +55,20 @@ class SlowTransfersTest {
     }
 
     @Test
+    void oneTransferAtATimeMayBeLargerThanTheLimit() {
+        SlowTransfers.Holder finished = peer("finished");
+        transfers.hold(peer("small"), MB);
+        transfers.hold(finished, 30 * MB);
+        transfers.release(finished);
+        transfers.hold(peer("stalled"), 30 * MB);
+        assertThat(dropped).isEmpty();
+
+        transfers.hold(peer("next"), 30 * MB);
+
+        assertThat(dropped).containsExactly("stalled");
+    }
+
+    @Test
     void aTransferKeepsItsAgeUntilItEnds() {
         SlowTransfers.Holder busy = peer("busy");
         SlowTransfers.Holder slow = peer("slow");

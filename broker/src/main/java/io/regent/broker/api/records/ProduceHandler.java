@@ -108,7 +108,7 @@ public final class ProduceHandler implements RequestHandler {
             if (!request.isConnected()) {
                 // The producer has sent the records again, or given them up. They must not get into its next
                 // transaction.
-                request.replyNothing();
+                request.disconnect("the producer has closed its side while its transaction was being verified");
                 return;
             }
             verified.refused().forEach((partition, error) -> {

@@ -13,7 +13,7 @@ public record WhileConnected(RequestHandler handler) implements RequestHandler {
         if (request.isConnected()) {
             handler.handle(request);
         } else {
-            request.replyNothing();
+            request.disconnect("the client has closed its side, and may have sent the request again");
         }
     }
 }

@@ -2,8 +2,10 @@ package io.regent.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -15,11 +17,13 @@ class DecompressionBuffersTest {
         DecompressionBuffers buffers = new DecompressionBuffers();
         List<ByteBuffer> first =
                 Stream.generate(() -> buffers.get(LARGEST_BLOCK)).limit(8).toList();
+        Set<ByteBuffer> released = Sets.newIdentityHashSet();
+        released.addAll(first);
         first.forEach(buffers::release);
 
         long reused = Stream.generate(() -> buffers.get(LARGEST_BLOCK))
                 .limit(8)
-                .filter(again -> first.stream().map(ByteBuffer::array).anyMatch(array -> array == again.array()))
+                .filter(released::contains)
                 .count();
 
         assertThat(reused * LARGEST_BLOCK).isEqualTo(DecompressionBuffers.MAX_KEPT_BYTES);

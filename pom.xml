@@ -25,6 +25,7 @@
     <module>testkit</module>
     <module>view</module>
     <module>cli</module>
+    <module>lab</module>
     <module>dist</module>
     <module>it-tests/peers/kafka-3.9</module>
     <module>it-tests/peers/streams-3.9</module>
@@ -120,6 +121,11 @@
       <dependency>
         <groupId>io.regent</groupId>
         <artifactId>cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>lab</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>cli</artifactId>
+      <artifactId>lab</artifactId>
     </dependency>
   </dependencies>
 

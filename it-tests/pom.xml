@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>cli</artifactId>
+      <artifactId>lab</artifactId>
     </dependency>
     <!-- One test unpacks the package. -->
     <dependency>

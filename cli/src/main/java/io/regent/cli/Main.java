@@ -23,7 +23,7 @@ import picocli.CommandLine.ParameterException;
  */
 public final class Main {
     static final int SUCCESS = 0;
-    static final int FAILURE = 1;
+    public static final int FAILURE = 1;
 
     private Main() {}
 
@@ -64,7 +64,7 @@ public final class Main {
     }
 
     /** The command line with all commands. */
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         return commandLine(RegentCommand.subcommands());
     }
 

@@ -1,10 +1,7 @@
 package io.regent.cli;
 
 import io.regent.cli.cluster.ClusterCommand;
-import io.regent.cli.compare.CompareCommand;
-import io.regent.cli.drill.DrillCommand;
-import io.regent.cli.warmup.PrepareCommand;
-import io.regent.cli.warmup.WarmUpCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -33,15 +30,10 @@ final class RegentCommand implements Runnable {
 
     /** All commands, in the order of the help. */
     static List<Object> subcommands() {
-        return List.of(
-                new ZooKeeperCommand(),
-                new BrokerCommand(),
-                new ClusterCommand(),
-                new DrillCommand(),
-                new CompareCommand(),
-                new PrepareCommand(),
-                new WarmUpCommand(),
-                new HelpCommand());
+        List<Object> all = new ArrayList<>(List.of(new ZooKeeperCommand(), new BrokerCommand(), new ClusterCommand()));
+        all.addAll(LabJar.commands());
+        all.addAll(List.of(new PrepareCommand(), new HelpCommand()));
+        return all;
     }
 
     /**

@@ -6,25 +6,13 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.regent.testing.PackageOrder;
 
-/** Code that starts nodes does not depend on commands, and groups of commands depend on each other in one direction only. */
+/** Code that starts nodes does not depend on commands. */
 @AnalyzeClasses(packages = "io.regent.cli", importOptions = DoNotIncludeTests.class)
 class LayersTest {
 
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
-        new PackageOrder(
-                        "io.regent.cli.common",
-                        "io.regent.cli.node",
-                        "io.regent.cli.cluster",
-                        "io.regent.cli.drill.system",
-                        "io.regent.cli.drill.fault",
-                        "io.regent.cli.drill.transfer",
-                        "io.regent.cli.drill",
-                        "io.regent.cli.bench",
-                        "io.regent.cli.traffic",
-                        "io.regent.cli.compare",
-                        "io.regent.cli.warmup",
-                        "io.regent.cli")
+        new PackageOrder("io.regent.cli.common", "io.regent.cli.node", "io.regent.cli.cluster", "io.regent.cli")
                 .check(classes);
     }
 }

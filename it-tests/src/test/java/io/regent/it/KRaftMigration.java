@@ -1,9 +1,9 @@
 package io.regent.it;
 
 import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.KRaftLauncher;
 import io.regent.cli.node.NodeStarter;
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.lab.node.KRaftLauncher;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.regent.it;
 
 import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.KafkaLauncher;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.RegentLauncher;
+import io.regent.lab.node.KafkaLauncher;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

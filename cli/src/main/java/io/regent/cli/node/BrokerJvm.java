@@ -18,7 +18,7 @@ public final class BrokerJvm {
      * Only C1, but with the code cache of both compilers. With the 48 MB that the JVM reserves for C1 alone, a few seconds of
      * compiled code already trigger a marking cycle of the heap, just when something happens for the first time.
      */
-    static final List<String> QUICK_COMPILER_ONLY =
+    public static final List<String> QUICK_COMPILER_ONLY =
             List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m");
 
     private static final String REGENTS_FILE = "broker.jvm";
@@ -40,7 +40,7 @@ public final class BrokerJvm {
      * the machine, mostly idle. They run for minutes only; in that time the C2 compilers of all of them would compete with the
      * brokers for the cores.
      */
-    static final List<String> SEVERAL_ON_ONE_MACHINE =
+    public static final List<String> SEVERAL_ON_ONE_MACHINE =
             with(QUICK_COMPILER_ONLY, "-Xms128m", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
 
     private BrokerJvm() {}

@@ -1,0 +1,47 @@
+package io.regent.cli;
+
+import io.regent.cli.common.CommandProvider;
+import java.net.MalformedURLException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.ServiceLoader;
+
+/**
+ * Loads the commands of the module {@code lab} from its jar, which is beside that of this module and on no class path.
+ *
+ * <p>A class loader is used because servers and drills share one class archive, and an archive fits one class path only.
+ */
+final class LabJar {
+    private static final ClassLoader LOADER = loader();
+
+    private LabJar() {}
+
+    /** Empty if the jar was removed. Sets the calling thread's context class loader, by which Kafka's clients find classes. */
+    static List<Object> commands() {
+        Thread.currentThread().setContextClassLoader(LOADER);
+        return ServiceLoader.load(CommandProvider.class, LOADER).stream()
+                .flatMap(provider -> provider.get().commands().stream())
+                .toList();
+    }
+
+    private static ClassLoader loader() {
+        ClassLoader parent = LabJar.class.getClassLoader();
+        try {
+            Path own = Path.of(LabJar.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+            Path jar = own.resolveSibling(own.getFileName().toString().replaceFirst("^cli-", "lab-"));
+            return Files.isRegularFile(jar)
+                    ? new URLClassLoader(new URL[] {jar.toUri().toURL()}, parent)
+                    : parent;
+        } catch (URISyntaxException | MalformedURLException e) {
+            throw new IllegalStateException("Cannot locate the jar of the regent command", e);
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** The clusters that a drill runs on: those that it starts itself, and the user's. */
-package io.regent.cli.drill.system;

@@ -1,2 +1,0 @@
-/** A drill's transactional load: orders are read from one topic, and carried out as transfers between the partitions of another. */
-package io.regent.cli.drill.transfer;

@@ -1,2 +1,0 @@
-/** {@code regent compare traffic}: how fast brokers serve producers, consumers and groups. */
-package io.regent.cli.traffic;

@@ -1,0 +1,15 @@
+package io.regent.lab;
+
+import io.regent.cli.common.CommandProvider;
+import io.regent.lab.compare.CompareCommand;
+import io.regent.lab.drill.DrillCommand;
+import io.regent.lab.warmup.WarmUpCommand;
+import java.util.List;
+
+/** The subcommands of {@code regent} that test and measure a cluster. */
+public final class LabCommands implements CommandProvider {
+    @Override
+    public List<Object> commands() {
+        return List.of(new DrillCommand(), new CompareCommand(), new WarmUpCommand());
+    }
+}

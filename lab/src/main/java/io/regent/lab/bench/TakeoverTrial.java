@@ -1,0 +1,90 @@
+package io.regent.lab.bench;
+
+import io.regent.cli.cluster.NodeName;
+import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.ControllerZnode;
+import java.util.BitSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Measures takeovers, from a cold start and by a standby: the time until every broker has received the new controller and all
+ * partitions.
+ *
+ * <p>One thread.
+ */
+final class TakeoverTrial {
+    private final TestBed bed;
+    private final Samples samples;
+
+    TakeoverTrial(TestBed bed, Samples samples) {
+        this.bed = bed;
+        this.samples = samples;
+    }
+
+    /** Starts a node while there is no controller. Measures from the creation of {@code /controller}. */
+    void cold(NodeName node) {
+        bed.setController(node);
+        Announcement received = new Announcement(bed.controllerEpoch() + 1, null);
+        CompletableFuture<Long> won = bed.znodeEvents().creation(ControllerZnode.PATH);
+        bed.nodes().start(node);
+        received.measure(new AwaitedEvents().add("/controller", won), Figure.COLD_CONTROLLER, Figure.COLD_ALL_SENT);
+    }
+
+    /** Starts a node beside the active controller, and waits for the configured standby time. */
+    void standBy(NodeName node) {
+        CompletableFuture<Long> registered = bed.znodeEvents().creation(BrokerZnode.path(node.brokerId()));
+        bed.nodes().start(node);
+        var unused = bed.await(new AwaitedEvents().add("the registration of " + node.displayName(), registered));
+        bed.settle();
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(bed.settings().standbyMs()));
+    }
+
+    /** Kills the active controller. Measures from the deletion of {@code /controller}. */
+    void killController() {
+        killController(Figure.STANDBY_CONTROLLER, Figure.STANDBY_ALL_SENT, null);
+    }
+
+    /** @param minLeaderEpochs by partition: states of an older leader epoch do not count; null if any counts */
+    void killController(Figure untilController, Figure untilAllSent, int[] minLeaderEpochs) {
+        NodeName victim = bed.controller();
+        Announcement received = new Announcement(bed.controllerEpoch() + 1, minLeaderEpochs);
+        CompletableFuture<Long> gone = bed.znodeEvents().deletion(ControllerZnode.PATH);
+        bed.setController(Nodes.other(victim));
+        bed.nodes().kill(victim);
+        received.measure(new AwaitedEvents().add("the end of /controller", gone), untilController, untilAllSent);
+        bed.nodes().awaitEnd(victim);
+    }
+
+    /** What all brokers have to receive in a new term. */
+    private final class Announcement {
+        private final AwaitedEvents controller = new AwaitedEvents();
+        private final AwaitedEvents everything = new AwaitedEvents();
+
+        Announcement(int controllerEpoch, int[] minLeaderEpochs) {
+            BitSet all = bed.allPartitions();
+            for (BenchBroker broker : bed.runningBrokers()) {
+                String name = "broker " + broker.id();
+                controller.add(name, broker.received().awaitController(controllerEpoch));
+                everything.add(
+                        name + " by UpdateMetadata",
+                        broker.received().expect(StateRequest.UPDATE_METADATA, all, controllerEpoch, minLeaderEpochs));
+                everything.add(
+                        name + " by LeaderAndIsr",
+                        broker.received()
+                                .expect(
+                                        StateRequest.LEADER_AND_ISR,
+                                        bed.hosted(broker, all),
+                                        controllerEpoch,
+                                        minLeaderEpochs));
+            }
+        }
+
+        void measure(AwaitedEvents begin, Figure untilController, Figure untilAllSent) {
+            long began = bed.await(begin);
+            samples.addNanos(untilController, bed.await(controller) - began);
+            samples.addNanos(untilAllSent, bed.await(everything) - began);
+        }
+    }
+}

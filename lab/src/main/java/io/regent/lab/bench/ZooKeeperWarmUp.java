@@ -1,0 +1,93 @@
+package io.regent.lab.bench;
+
+import io.regent.cli.common.CommandFailure;
+import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.BadVersionException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.Watcher.WatcherType;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
+
+/**
+ * Sends a new ZooKeeper all kinds of requests that brokers and controllers send, many times, before anything is measured. In a
+ * ZooKeeper that has served a cluster for days the JIT has compiled all of this code. In one that has only been filled, it would
+ * compile the code for sessions, registrations and elections during the measurements.
+ *
+ * <p>One thread. Leaves no znode behind.
+ */
+final class ZooKeeperWarmUp {
+    /** Each round has nine requests; HotSpot's C2 compiles a method after 5,000 calls. */
+    private static final int ROUNDS = 1_000;
+
+    /** Rounds between two new sessions, which are rarer than other requests and take longer. */
+    private static final int ROUNDS_A_SESSION = 50;
+
+    private static final String ROOT = "/warm-up";
+    private static final String NODE = ROOT + "/node";
+    private static final int ANY_VERSION = -1;
+    private static final byte[] DATA = new byte[100];
+
+    private final ZooKeeperClient client;
+    private final String connect;
+
+    /** @param connect the connect string for further sessions */
+    ZooKeeperWarmUp(ZooKeeperClient client, String connect) {
+        this.client = client;
+        this.connect = connect;
+    }
+
+    void run() {
+        client.createPersistent(ROOT, DATA);
+        try (ZooKeeperClient watcher = ZooKeeperClient.connect(connect)) {
+            for (int round = 0; round < ROUNDS; round++) {
+                if (round % ROUNDS_A_SESSION == 0) {
+                    openAndCloseSession();
+                    watcher.watch(ROOT, event -> {});
+                    watcher.client().removeAllWatches(ROOT, WatcherType.Any, false);
+                    watcher.watch(ROOT, event -> {});
+                }
+                runTerm(client.client());
+            }
+            client.client().delete(ROOT, ANY_VERSION);
+        } catch (KeeperException e) {
+            throw new CommandFailure("cannot warm ZooKeeper up: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("interrupted while warming ZooKeeper up", e);
+        }
+    }
+
+    /** A broker's session, with its registration. */
+    private void openAndCloseSession() {
+        try (ZooKeeperClient broker = ZooKeeperClient.connect(connect)) {
+            broker.createEphemeral(NODE, DATA);
+        }
+    }
+
+    /**
+     * The requests of a controller's term: election, reads, a commit, a refused commit, and the deletion of {@code /controller}.
+     */
+    private static void runTerm(ZooKeeper zooKeeper) throws KeeperException, InterruptedException {
+        zooKeeper.multi(List.of(
+                Op.create(NODE, DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL),
+                Op.setData(NODE, DATA, 0),
+                Op.setData(ROOT, DATA, ANY_VERSION)));
+        zooKeeper.sync(ROOT, (code, path, context) -> {}, null);
+        zooKeeper.exists(NODE, true);
+        zooKeeper.getData(NODE, true, null);
+        zooKeeper.getChildren(ROOT, true);
+        zooKeeper.getChildren(ROOT, false, new Stat());
+        zooKeeper.multi(List.of(Op.getData(ROOT), Op.getData(NODE), Op.getChildren(ROOT)));
+        zooKeeper.multi(List.of(Op.check(NODE, 1), Op.setData(NODE, DATA, 1), Op.setData(ROOT, DATA, ANY_VERSION)));
+        try {
+            zooKeeper.multi(List.of(Op.check(NODE, 1), Op.setData(ROOT, DATA, ANY_VERSION)));
+        } catch (BadVersionException refused) {
+            // Expected: this is the commit of a deposed controller.
+        }
+        zooKeeper.setData(NODE, DATA, 2);
+        zooKeeper.multi(List.of(Op.check(ROOT, ANY_VERSION), Op.delete(NODE, ANY_VERSION)));
+    }
+}

@@ -1,0 +1,88 @@
+package io.regent.lab.compare;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.lab.drill.DrillClients;
+import io.regent.lab.drill.fault.FailureRules;
+import io.regent.lab.drill.system.ExternalCluster;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options that add the user's cluster to the comparison. Filled by the command line; one thread. */
+final class AgainstOptions {
+    @Option(
+            names = "--against",
+            paramLabel = "HOST:PORT,...",
+            description = "Put this cluster of yours beside them. It is only read, unless --kill-command is given.")
+    private String bootstrap;
+
+    @Option(
+            names = "--kill-command",
+            paramLabel = "CMD",
+            description = "Kills a broker of that cluster, as for a drill: with {id}, {host} and {port} filled in.")
+    private String killCommand;
+
+    @Option(
+            names = "--restart-command",
+            paramLabel = "CMD",
+            description = "Starts a killed broker of that cluster again.")
+    private String restartCommand;
+
+    @Option(
+            names = "--zookeeper",
+            paramLabel = "HOST:PORT,...",
+            description = "ZooKeeper of that cluster, if it has one: the controller epoch is read there.")
+    private String zooKeeper;
+
+    /**
+     * The trial of the user's cluster, with those of the scenarios that can be done to it; empty without such a cluster.
+     *
+     * @throws CommandFailure when the options do not go together, or the cluster does not answer or does not fit
+     */
+    Optional<SystemTrial> trial(List<Scenario> wanted, int rounds) {
+        if (bootstrap == null) {
+            if (killCommand != null || restartCommand != null || zooKeeper != null) {
+                throw new CommandFailure("--kill-command, --restart-command and --zookeeper go with --against");
+            }
+            return Optional.empty();
+        }
+        if ((killCommand == null) != (restartCommand == null)) {
+            throw new CommandFailure("--kill-command and --restart-command go together");
+        }
+        ExternalCluster cluster = new ExternalCluster(bootstrap, killCommand, restartCommand, zooKeeper);
+        StoredMetadata metadata = MetadataReader.read(cluster, Optional.empty());
+        if (zooKeeper != null && (metadata.isKRaft() || !metadata.controller().exists())) {
+            throw new CommandFailure("--zookeeper " + zooKeeper + " has no controller of " + cluster.description());
+        }
+        List<Scenario> scenarios = killCommand == null ? List.of() : kills(wanted, metadata);
+        return Optional.of(new SystemTrial("Your cluster", election(metadata), () -> cluster, scenarios, rounds));
+    }
+
+    /** The scenarios that a command can cause which kills brokers. */
+    static List<Scenario> kills(List<Scenario> wanted, StoredMetadata metadata) {
+        if (metadata.brokers().size() < SystemTrial.BROKERS) {
+            throw new CommandFailure("--kill-command needs a cluster of " + SystemTrial.BROKERS
+                    + " brokers or more, not of " + metadata.brokers().size());
+        }
+        boolean controllerIsBroker =
+                metadata.brokers().contains(metadata.controller().brokerId());
+        List<Scenario> possible = wanted.stream()
+                .filter(scenario -> !scenario.needsOwnCluster())
+                .filter(scenario -> controllerIsBroker || scenario != Scenario.CONTROLLER_KILLED)
+                .toList();
+        if (possible.isEmpty()) {
+            throw new CommandFailure("--kill-command kills brokers, and none of these --drills does");
+        }
+        return possible;
+    }
+
+    private Election election(StoredMetadata metadata) {
+        if (metadata.isKRaft()) {
+            return Election.KRAFT;
+        }
+        Map<String, String> settings =
+                DrillClients.settingsOf(bootstrap, metadata.controller().brokerId());
+        return new FailureRules(settings, metadata.brokers().size()).isRegent() ? Election.REGENT : Election.ZOOKEEPER;
+    }
+}

@@ -1,0 +1,135 @@
+package io.regent.lab.compare;
+
+import io.regent.cli.cluster.ClusterFiles;
+import io.regent.cli.cluster.ClusterState;
+import io.regent.cli.cluster.LocalCluster;
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.cluster.Readiness;
+import io.regent.cli.common.CleanUp;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.TemporaryDirectory;
+import io.regent.cli.node.FreePorts;
+import io.regent.cli.node.RegentLauncher;
+import io.regent.cli.node.ZooKeeperConnection;
+import io.regent.lab.drill.system.BoundLauncher;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+
+/**
+ * Runs one broker after the other on one ZooKeeper, each in its own cluster under its own chroot path.
+ *
+ * <p>Used by one thread, and by the shutdown hook. Leaves no process and no file behind.
+ */
+final class StartTrials implements AutoCloseable {
+    private static final int START_TIMEOUT_MS = 60_000;
+
+    private final TemporaryDirectory directory;
+    private final int partitions;
+    private final long idleMs;
+    private final int brokerPort;
+    private final LocalCluster zooKeeper;
+    private final Deque<LocalCluster> clusters = new ArrayDeque<>();
+    private final CleanUp cleanUp;
+
+    private StartTrials(TemporaryDirectory directory, List<Integer> ports, int partitions, long idleMs) {
+        this.directory = directory;
+        this.partitions = partitions;
+        this.idleMs = idleMs;
+        this.brokerPort = ports.get(1);
+        this.zooKeeper = new LocalCluster(
+                new ClusterFiles(directory.path().resolve("zookeeper")),
+                new BoundLauncher(new RegentLauncher()),
+                new ClusterState(ports.get(0), new TreeMap<>(), Map.of()));
+        clusters.push(zooKeeper);
+        this.cleanUp = new CleanUp("compare-cleanup", this::clear);
+    }
+
+    /**
+     * Starts the ZooKeeper.
+     *
+     * @param partitions partitions of the topic that exists at a broker's second start
+     * @param idleMs how long a broker idles before its memory is read
+     */
+    static StartTrials open(int partitions, long idleMs) {
+        StartTrials trials = make(partitions, idleMs);
+        try {
+            trials.zooKeeper.writeProperties(Map.of());
+            trials.zooKeeper.start(NodeName.ZOOKEEPER);
+            new Readiness(trials.zooKeeper, START_TIMEOUT_MS).awaitZooKeeper();
+            return trials;
+        } catch (RuntimeException e) {
+            trials.close();
+            throw e;
+        }
+    }
+
+    private static StartTrials make(int partitions, long idleMs) {
+        try {
+            return new StartTrials(new TemporaryDirectory("regent-compare-"), FreePorts.free(2), partitions, idleMs);
+        } catch (IOException e) {
+            throw new CommandFailure("cannot prepare the comparison: " + e.getMessage(), e);
+        }
+    }
+
+    /** Starts a broker on an empty directory, and once more with a topic in it. */
+    List<Measurement> run(ComparedSystem system) {
+        LocalCluster cluster = cleanUp.get(() -> newCluster(system));
+        StartTrial trial = new StartTrial(cluster, idleMs);
+        Measurement empty = trial.run(Measurement.Kind.EMPTY, () -> trial.createTopic(partitions));
+        Measurement withTopic = trial.run(Measurement.Kind.WITH_TOPIC, () -> {});
+        cleanUp.before(() -> {
+            clusters.remove(cluster);
+            cluster.purge();
+        });
+        return List.of(empty, withTopic);
+    }
+
+    private LocalCluster newCluster(ComparedSystem system) {
+        SortedMap<Integer, Integer> ports = new TreeMap<>(Map.of(StartTrial.BROKER.brokerId(), brokerPort));
+        String path = "/" + Long.toHexString(System.nanoTime());
+        LocalCluster cluster = new LocalCluster(
+                new ClusterFiles(directory.path().resolve("broker")),
+                new BoundLauncher(system.launcher()),
+                new ClusterState(zooKeeper.state().zooKeeperPort(), ports, Map.of()));
+        // Create the path first, as it exists at every start of a broker but the very first.
+        createPath(zooKeeper.zooKeeperConnect(), path);
+        cluster.writeProperties(Map.of(
+                "zookeeper.connect",
+                zooKeeper.zooKeeperConnect() + path,
+                // No other broker could lead its partitions, and Kafka would retry the controlled shutdown.
+                "controlled.shutdown.enable",
+                "false"));
+        clusters.push(cluster);
+        return cluster;
+    }
+
+    private static void createPath(String connect, String path) {
+        try (ZooKeeper client = ZooKeeperConnection.open(connect, START_TIMEOUT_MS, START_TIMEOUT_MS)) {
+            client.create(path, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        } catch (KeeperException e) {
+            throw new CommandFailure("cannot create " + path + " in ZooKeeper: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("interrupted", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        cleanUp.close();
+    }
+
+    private void clear() {
+        clusters.forEach(LocalCluster::kill);
+        directory.close();
+    }
+}

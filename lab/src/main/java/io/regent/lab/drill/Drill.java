@@ -1,0 +1,273 @@
+package io.regent.lab.drill;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.ActiveController;
+import io.regent.lab.drill.fault.FailureRules;
+import io.regent.lab.drill.fault.Victim;
+import io.regent.lab.drill.system.BrokerAddress;
+import io.regent.lab.drill.system.ClusterUnderTest;
+import io.regent.lab.drill.transfer.TransferLoad;
+import io.regent.lab.drill.transfer.TransferVerdict;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Runs a drill: creates its topic, lets faults happen under load, and compares the acknowledged records with the log.
+ *
+ * <p>Run once, by one thread.
+ */
+public final class Drill {
+    /** How long the consumer group may take to reach the end of the log after the last write. */
+    private static final long CATCH_UP_MS = 30_000;
+
+    /** A pause after each fault, so that each gap between writes belongs to one of them. */
+    private static final long QUIET_MS = 1_000;
+
+    /** How long Ctrl-C waits for the clients to close. */
+    private static final long CANCEL_TIMEOUT_S = 30;
+
+    private final ClusterUnderTest cluster;
+    private final Workload workload;
+    private final DrillPlan plan;
+    private final DrillView view;
+    private final DrillClients kafka;
+    private final ConditionWaiter patience;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean hasTopics;
+    private volatile boolean cancelled;
+
+    /** A drill that shows only the heading of each round, when its fault is about to happen. */
+    public static Drill quiet(ClusterUnderTest cluster, Workload workload, DrillPlan plan, Consumer<String> headings) {
+        return new Drill(cluster, workload, plan, new HeadingsView(headings));
+    }
+
+    Drill(ClusterUnderTest cluster, Workload workload, DrillPlan plan, DrillView view) {
+        this.cluster = cluster;
+        this.workload = workload;
+        this.plan = plan;
+        this.view = view;
+        this.kafka = new DrillClients(cluster.bootstrap(), workload);
+        this.patience = new ConditionWaiter(plan.timeoutMs(), this::tick);
+    }
+
+    /** @throws CommandFailure when the drill cannot run; failures of the cluster are in the result instead */
+    public DrillResult run() {
+        try {
+            return runRounds();
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    private void tick() {
+        if (cancelled) {
+            throw new CommandFailure("interrupted");
+        }
+        view.tick();
+    }
+
+    private DrillResult runRounds() {
+        view.println("Drill on " + cluster.description());
+        requireReachable();
+        kafka.createTopics();
+        hasTopics = true;
+        view.println("Topic " + workload.topic() + ": " + workload.partitions() + " partitions, "
+                + workload.replicationFactor() + " replicas, min.insync.replicas " + workload.minInsyncReplicas()
+                + "; " + workload.recordsPerSecond() + " records/s with acks=all, idempotent");
+        WriteLedger ledger = new WriteLedger(workload.partitions());
+        try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), cluster.voters(), workload.topic());
+                ControllerWatch watch =
+                        cluster.zooKeeper().map(ControllerWatch::new).orElse(null);
+                LoadGenerator load = new LoadGenerator(kafka.producer(), workload, ledger);
+                DirectWriter writer = new DirectWriter(workload);
+                LiveConsumer consumer = new LiveConsumer(kafka.groupConsumer(), workload);
+                TransferLoad transfers =
+                        workload.transactions() ? new TransferLoad(cluster.bootstrap(), workload.topic()) : null) {
+            DrillContext context = new DrillContext(
+                    cluster, workload, ledger, observer, Optional.ofNullable(watch), writer, patience, view);
+            awaitHealth(context);
+            startLoad(ledger, load, consumer);
+            Optional.ofNullable(transfers).ifPresent(this::startTransfers);
+            List<RoundResult> rounds = new ArrayList<>();
+            for (Step step : plan.steps()) {
+                for (int number = 1; number <= step.rounds() && mayGoOn(rounds); number++) {
+                    rounds.add(round(context, step, number));
+                }
+            }
+            return finish(ledger, load, consumer, Optional.ofNullable(transfers), rounds);
+        }
+    }
+
+    /** Ends the drill and deletes the topics that it has created, for a cluster that outlives it. Any thread. */
+    public void deleteTopics() {
+        cancelled = true;
+        try {
+            // A client that still runs would have the cluster create them again.
+            var unused = ended.await(CANCEL_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (hasTopics) {
+            kafka.deleteTopics();
+        }
+    }
+
+    private void requireReachable() {
+        try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), cluster.voters(), workload.topic())) {
+            if (observer.observe().isEmpty()) {
+                throw new CommandFailure("no broker at " + cluster.bootstrap() + " answers");
+            }
+        }
+    }
+
+    /** If the cluster did not recover, nothing more is done to it. */
+    private static boolean mayGoOn(List<RoundResult> rounds) {
+        return rounds.isEmpty() || rounds.getLast().recovered();
+    }
+
+    private void startLoad(WriteLedger ledger, LoadGenerator load, LiveConsumer consumer) {
+        consumer.start();
+        load.start();
+        view.load(new Status(ledger, load, consumer));
+        boolean flows = patience.await(() -> ledger.allAcknowledgedSomething() && consumer.distinct() > 0);
+        if (!flows) {
+            String error = load.lastError().isEmpty() ? consumer.lastError() : load.lastError();
+            throw new CommandFailure("records do not flow before any fault" + (error.isEmpty() ? "" : ": " + error));
+        }
+    }
+
+    private void startTransfers(TransferLoad transfers) {
+        view.println("Transactions: " + TransferLoad.DESCRIPTION);
+        transfers.start(patience::await);
+    }
+
+    private RoundResult round(DrillContext context, Step step, int number) {
+        awaitHealth(context);
+        balance();
+        patience.sleep(step.pauseMs());
+        BrokerView before = awaitHealth(context);
+        ActiveController controller =
+                context.controllerWatch().map(ControllerWatch::controller).orElse(before.controller());
+        BrokerAddress victim = choose(step.victim().in(number), before, controller);
+        boolean recovered = !step.diskFailsIn(number) || new DiskFailure(context, victim).run();
+        BrokerView atFault = context.observer().observeWithout(victim).orElse(before);
+        FailureRules rules = new FailureRules(
+                DrillClients.settingsOf(cluster.bootstrap(), victim.id()),
+                before.live().size());
+        DrillRound round = new DrillRound(context, step, number, atFault, controller, victim, rules);
+        view.round(round.title());
+        view.println(round.expectation());
+        view.println("");
+        RoundResult result = recovered ? round.run() : round.givenUp();
+        patience.sleep(QUIET_MS);
+        return result;
+    }
+
+    /** Moves leaders back to the preferred replicas, or the last victim would lead nothing at the next fault. */
+    private void balance() {
+        List<String> error = new ArrayList<>();
+        boolean balanced = patience.await(() -> {
+            error.clear();
+            kafka.electPreferredLeaders().ifPresent(error::add);
+            return error.isEmpty();
+        });
+        if (!balanced) {
+            throw new CommandFailure("the leaders of " + workload.topic()
+                    + " do not go back to the preferred replicas: " + error.getFirst());
+        }
+    }
+
+    private BrokerView awaitHealth(DrillContext context) {
+        BrokerView[] last = new BrokerView[1];
+        boolean healthy = patience.await(() -> {
+            last[0] = context.observer().observe().orElse(null);
+            return last[0] != null && last[0].healthy(workload.partitions());
+        });
+        if (!healthy) {
+            throw new CommandFailure(
+                    last[0] == null
+                            ? "no broker at " + cluster.bootstrap() + " answers"
+                            : "the cluster is not healthy before a fault: "
+                                    + (last[0].controller().exists()
+                                            ? "not every replica of " + workload.topic() + " is in sync"
+                                            : "there is no active controller"));
+        }
+        return last[0];
+    }
+
+    private static BrokerAddress choose(Victim who, BrokerView before, ActiveController controller) {
+        int id = switch (who) {
+            case Victim.Controller c -> controller.brokerId();
+            case Victim.Leader l -> before.partitions().get(0).leader();
+            case Victim.Follower f ->
+                before.leadsMostBesides(controller.brokerId())
+                        .orElseThrow(() -> new CommandFailure("only the controller is live: there is no follower"));
+            case Victim.Broker broker -> broker.id();
+            case Victim.Each each -> throw new IllegalStateException("a round has one kind of victim");
+        };
+        BrokerAddress victim = before.live().get(id);
+        if (victim == null) {
+            throw new CommandFailure("broker " + id + " is not one of the live brokers "
+                    + before.live().keySet().stream().sorted().toList());
+        }
+        return victim;
+    }
+
+    private DrillResult finish(
+            WriteLedger ledger,
+            LoadGenerator load,
+            LiveConsumer consumer,
+            Optional<TransferLoad> transfers,
+            List<RoundResult> rounds) {
+        view.println("");
+        view.println("Reading everything back");
+        load.finish();
+        view.load(null);
+        Optional<TransferVerdict> transferred = transfers.map(running -> running.finish(patience::await));
+        ReadBack readBack = kafka.readBack(this::tick);
+        Verdict verdict = Verifier.verify(ledger.writes(), readBack);
+        long inLog = ledger.partitions().stream()
+                .mapToLong(partition -> readBack.distinct(partition.partition()))
+                .sum();
+        patience.await(() -> consumer.distinct() >= inLog, CATCH_UP_MS);
+        return new DrillResult(
+                cluster.description(),
+                workload,
+                List.copyOf(rounds),
+                longestGaps(rounds),
+                verdict,
+                consumer.distinct(),
+                transferred);
+    }
+
+    /** The longest gap of each partition, without the gaps that the drill itself causes between faults by moving leaders. */
+    private List<Long> longestGaps(List<RoundResult> rounds) {
+        List<List<Long>> byRound =
+                rounds.stream().map(RoundResult::longestGapsNanos).toList();
+        return IntStream.range(0, workload.partitions())
+                .mapToObj(partition -> byRound.stream()
+                        .map(gaps -> gaps.get(partition))
+                        .max(Comparator.naturalOrder())
+                        .orElse(0L))
+                .toList();
+    }
+
+    private record Status(WriteLedger ledger, LoadGenerator load, LiveConsumer consumer)
+            implements DrillView.LoadStatus {
+        @Override
+        public long consumed() {
+            return consumer.distinct();
+        }
+
+        @Override
+        public String lastError() {
+            return load.lastError();
+        }
+    }
+}

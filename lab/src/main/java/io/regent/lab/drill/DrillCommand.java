@@ -1,0 +1,253 @@
+package io.regent.lab.drill;
+
+import io.regent.cli.common.CleanUp;
+import io.regent.cli.common.CommandFailure;
+import io.regent.lab.drill.fault.Fault;
+import io.regent.lab.drill.fault.Need;
+import io.regent.lab.drill.system.ClusterShape;
+import io.regent.lab.drill.system.ClusterUnderTest;
+import io.regent.lab.drill.system.DrilledSystem;
+import io.regent.lab.drill.system.ExternalCluster;
+import io.regent.lab.drill.system.KafkaMode;
+import io.regent.lab.report.Invocation;
+import io.regent.lab.report.ReportFiles;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+/** {@code regent drill}: lets nodes fail under load, the controller's by default, and shows the timeline. */
+@Command(
+        name = "drill",
+        description = {
+            "Kill the controller under load, or let another --fault happen, show the timeline, and check that no acknowledged"
+                    + " record is lost.",
+            "Without --bootstrap it runs on a cluster of its own, which is deleted afterwards. Exits 1 when a record is lost,"
+                    + " the cluster does not recover, or does something else than expected.",
+            "",
+            "On another cluster: --bootstrap HOST:PORT --kill-command 'ssh {host} pkill -9 -f kafka.Kafka'. The"
+                    + " commands are run by the shell, with {id}, {host} and {port} filled in, also as REGENT_BROKER_ID,"
+                    + " REGENT_BROKER_HOST and REGENT_BROKER_PORT."
+        })
+public final class DrillCommand implements Callable<Integer> {
+    /** The options that a file has in the line of each fault. */
+    private static final List<String> FAULT = List.of("--fault", "--kills");
+
+    @Mixin
+    private DrillOptions options;
+
+    @Option(
+            names = "--kills",
+            paramLabel = "N",
+            description = "Kills or other faults, one after the other (default: 1, or 3 for --fault zookeeper).")
+    private Integer kills;
+
+    @Option(
+            names = "--plan",
+            paramLabel = "FILE",
+            description = "Run the drill that this file describes: a line for each fault, and lines with options.")
+    private Path planFile;
+
+    @Option(
+            names = "--failing-disks",
+            description = "Before the first kill and each fourth one after it, one of the victim's two log directories"
+                    + " becomes unusable, and other brokers must lead its partitions. It is repaired before the broker starts"
+                    + " again.")
+    private boolean failingDisks;
+
+    @Mixin
+    private ReportFiles files;
+
+    @Option(
+            names = "--override",
+            paramLabel = "KEY=VALUE",
+            description = "A broker setting for the drill's own cluster; may be repeated.")
+    private Map<String, String> overrides = new LinkedHashMap<>();
+
+    @Option(
+            names = "--kafka-home",
+            paramLabel = "DIR",
+            description = "Run the drill on Apache Kafka, from this distribution or directory of its jars.")
+    private Path kafkaHome;
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description =
+                    "The mode of Apache Kafka: ${COMPLETION-CANDIDATES} (default: zookeeper, with --kafka-home)."
+                            + " Without --kafka-home, a clone of Regent's sources fetches Kafka 3.9 for the one and 4.4 for the other with Maven.")
+    private KafkaMode mode;
+
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "HOST:PORT,...",
+            description = "Run the drill on this cluster instead of one of its own.")
+    private String bootstrap;
+
+    @Option(names = "--kill-command", paramLabel = "CMD", description = "Kills a broker of that cluster.")
+    private String killCommand;
+
+    @Option(
+            names = "--restart-command",
+            paramLabel = "CMD",
+            description = "Starts a killed broker of that cluster again.")
+    private String restartCommand;
+
+    @Option(
+            names = "--zookeeper",
+            paramLabel = "HOST:PORT,...",
+            description = "ZooKeeper of that cluster, if it has one: the election is then seen to the millisecond.")
+    private String zooKeeper;
+
+    @Spec
+    private CommandSpec spec;
+
+    private final ClusterUnderTest given;
+
+    public DrillCommand() {
+        this(null);
+    }
+
+    /** @param given the cluster to run the drill on, which is closed afterwards; null to start one */
+    public DrillCommand(ClusterUnderTest given) {
+        this.given = given;
+    }
+
+    @Override
+    public Integer call() {
+        Invocation invocation =
+                Invocation.of(spec.commandLine().getParseResult().originalArgs());
+        Optional<DrillFile> file = Optional.ofNullable(planFile).map(DrillFile::read);
+        file.ifPresent(this::takeOptions);
+        DrillPlan plan = options.plan(kills, file);
+        check(plan);
+        files.check();
+        if (failingDisks) {
+            plan = plan.withFailingDisks();
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        Optional<ClusterShape> shape = ownShape(plan);
+        Workload workload = options.workload();
+        try (DrillView view = DrillView.on(out);
+                ClusterUnderTest cluster = cluster(shape, view, out)) {
+            Drill drill = new Drill(cluster, workload, plan, view);
+            Runnable tidy = bootstrap != null && !options.keep() ? drill::deleteTopics : () -> {};
+            try (CleanUp topics = new CleanUp("drill-topics", tidy)) {
+                DrillResult result = drill.run();
+                view.finished(result);
+                files.write(DrillJson.of(result), () -> DrillHtml.of(result), invocation);
+                return result.passed() ? 0 : 1;
+            }
+        }
+    }
+
+    /** Reads the options again, those of the file first: the command line has the last word. */
+    private void takeOptions(DrillFile file) {
+        CommandLine commandLine = spec.commandLine();
+        requireNoneOf(FAULT, commandLine.getParseResult(), "does not go with --plan: the file says what happens");
+        checkOptions(file, planFile);
+        List<String> typed = commandLine.getParseResult().originalArgs();
+        List<String> arguments = new ArrayList<>(file.options());
+        arguments.addAll(typed.subList(typed.indexOf(spec.name()) + 1, typed.size()));
+        var unused = commandLine.setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
+    }
+
+    /** @throws CommandFailure naming the wrong option and the file */
+    static void checkOptions(DrillFile file, Path name) {
+        try {
+            ParseResult parsed =
+                    new CommandLine(new DrillCommand()).parseArgs(file.options().toArray(String[]::new));
+            requireNoneOf(FAULT, parsed, "belongs to one fault, and " + name + " has it in a line of its own");
+            requireNoneOf(List.of("--plan"), parsed, "cannot be in a file itself: " + name);
+        } catch (ParameterException e) {
+            throw new CommandFailure("in " + name + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void requireNoneOf(List<String> options, ParseResult parsed, String why) {
+        for (String option : options) {
+            if (parsed.hasMatchedOption(option)) {
+                throw new CommandFailure(option + " " + why);
+            }
+        }
+    }
+
+    /** The cluster to start; empty when there is one. */
+    private Optional<ClusterShape> ownShape(DrillPlan plan) {
+        if (bootstrap != null) {
+            options.checkLoad(Short.MAX_VALUE);
+            return Optional.empty();
+        }
+        return Optional.of(options.shape(plan, failingDisks, overrides));
+    }
+
+    private ClusterUnderTest cluster(Optional<ClusterShape> shape, DrillView view, PrintWriter out) {
+        if (given != null) {
+            return given;
+        }
+        if (shape.isEmpty()) {
+            return new ExternalCluster(bootstrap, killCommand, restartCommand, zooKeeper);
+        }
+        DrilledSystem system = mode == null && kafkaHome == null
+                ? DrilledSystem.regent()
+                : DrilledSystem.kafka(mode == null ? KafkaMode.zookeeper : mode, kafkaHome, out);
+        return system.start(shape.get(), view::println);
+    }
+
+    private void check(DrillPlan plan) {
+        if (bootstrap == null && (killCommand != null || restartCommand != null || zooKeeper != null)) {
+            throw new CommandFailure("--kill-command, --restart-command and --zookeeper go with --bootstrap");
+        }
+        if (failingDisks && (bootstrap != null || mode == KafkaMode.kraft)) {
+            throw new CommandFailure(
+                    "--failing-disks is for a cluster of the drill's own with ZooKeeper, not with --bootstrap or"
+                            + " --mode kraft");
+        }
+        if (mode == KafkaMode.kraft) {
+            options.requireNoZooKeeper(plan);
+        }
+        if (bootstrap != null) {
+            checkBootstrap(plan);
+        }
+    }
+
+    private void checkBootstrap(DrillPlan plan) {
+        List<Fault> faults = plan.steps().stream().map(Step::fault).toList();
+        for (Fault fault : faults) {
+            if (fault.needs().contains(Need.OWN_CLUSTER)) {
+                throw new CommandFailure(
+                        "--fault " + fault.name() + " needs a cluster of the drill's own, not --bootstrap: the drill"
+                                + " reaches neither processes nor connections of another one");
+            }
+            if (fault.needs().contains(Need.ZOOKEEPER) && zooKeeper == null) {
+                throw new CommandFailure("--fault " + fault.name() + " needs the cluster's --zookeeper");
+            }
+        }
+        boolean kills = faults.stream().anyMatch(fault -> fault.needs().contains(Need.VICTIM));
+        if (kills && killCommand == null) {
+            throw new CommandFailure(
+                    "--bootstrap needs a --kill-command: the drill cannot reach that cluster's processes");
+        }
+        if (kafkaHome != null || mode != null || !overrides.isEmpty() || options.choosesZooKeepers()) {
+            throw new CommandFailure(
+                    "--kafka-home, --mode and --override are for a cluster of the drill's own, not with --bootstrap; so is"
+                            + " --zookeepers");
+        }
+        int rounds = plan.steps().stream().mapToInt(Step::rounds).sum();
+        if (kills && rounds > 1 && restartCommand == null) {
+            throw new CommandFailure("--kills above 1 needs a --restart-command, or soon there is no broker left");
+        }
+    }
+}

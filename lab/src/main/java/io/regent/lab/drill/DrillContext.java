@@ -1,0 +1,26 @@
+package io.regent.lab.drill;
+
+import io.regent.lab.drill.system.ClusterUnderTest;
+import java.util.Optional;
+
+/**
+ * What the rounds of one drill share.
+ *
+ * @param cluster the cluster whose brokers are killed
+ * @param workload the load
+ * @param ledger the records sent and acknowledged so far
+ * @param observer reads the brokers' metadata
+ * @param controllerWatch watches {@code /controller}, if the drill can read the cluster's ZooKeeper
+ * @param writer writes to leaders while the producer waits for a silent one
+ * @param waiter waits for conditions
+ * @param view shows the progress
+ */
+record DrillContext(
+        ClusterUnderTest cluster,
+        Workload workload,
+        WriteLedger ledger,
+        ClusterObserver observer,
+        Optional<ControllerWatch> controllerWatch,
+        DirectWriter writer,
+        ConditionWaiter waiter,
+        DrillView view) {}

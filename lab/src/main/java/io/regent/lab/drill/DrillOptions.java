@@ -1,0 +1,182 @@
+package io.regent.lab.drill;
+
+import static io.regent.cli.common.CommandFailure.requireWithin;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.lab.drill.fault.Need;
+import io.regent.lab.drill.system.ClusterShape;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of all commands that run drills: size of the cluster, load, and victim.
+ *
+ * <p>Filled by the command line; one thread.
+ */
+final class DrillOptions {
+    private static final int DEFAULT_BROKERS = 3;
+    static final int MAX_BROKERS = 64;
+    private static final int ENSEMBLE = 3;
+    private static final int MAX_ZOOKEEPERS = 7;
+    private static final int MAX_PARTITIONS = 10_000;
+    private static final long MAX_RATE = 1_000_000;
+
+    @Option(
+            names = "--brokers",
+            paramLabel = "N",
+            description = "Brokers of the drill's own cluster (default: 3, or 4 for a fault that needs more).")
+    private Integer brokers;
+
+    @Option(
+            names = "--zookeepers",
+            paramLabel = "N",
+            description = "ZooKeeper servers of the drill's own cluster (default: 1, or 3 for --fault zookeeper).")
+    private Integer zooKeepers;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            defaultValue = "12",
+            description = "Partitions of the topic (default: 12).")
+    private int partitions;
+
+    @Option(
+            names = "--replication-factor",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Replicas of each partition (default: 3).")
+    private short replicationFactor;
+
+    @Option(
+            names = "--min-insync-replicas",
+            paramLabel = "N",
+            defaultValue = "2",
+            description = "The topic's min.insync.replicas (default: 2).")
+    private int minInsyncReplicas;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Records a second over all partitions (default: 50 a partition).")
+    private Long rate;
+
+    @Option(
+            names = "--transactions",
+            description = "Also run transfers between partitions in transactions, and check that each order is carried"
+                    + " out once, the sum is unchanged, and nothing aborted is visible.")
+    private boolean transactions;
+
+    @Mixin
+    private FaultOptions fault;
+
+    @Option(
+            names = "--patience",
+            paramLabel = "SECONDS",
+            defaultValue = "120",
+            description = "The longest wait for the cluster to recover (default: 120).")
+    private int patienceSeconds;
+
+    @Option(names = "--keep", description = "Keep the directory of the drill's cluster, with its logs.")
+    private boolean keep;
+
+    /**
+     * What the drill does to its cluster.
+     *
+     * @param kills how often the fault of the command line happens, or null for its own number
+     * @param file the faults of a file, which then replace that of the command line
+     * @throws CommandFailure naming the wrong option
+     */
+    DrillPlan plan(Integer kills, Optional<DrillFile> file) {
+        requireWithin("--patience", patienceSeconds, 1, Integer.MAX_VALUE / 1_000);
+        List<Step> steps = file.isEmpty()
+                ? List.of(fault.step(kills, fault))
+                : file.get().faults().stream()
+                        .map(words -> PlannedFault.parse(words, fault))
+                        .toList();
+        return new DrillPlan(steps, patienceSeconds * 1_000L);
+    }
+
+    /**
+     * Checks the load.
+     *
+     * @param brokers how many there are, as far as the drill knows
+     * @throws CommandFailure naming the wrong option
+     */
+    void checkLoad(int brokers) {
+        requireWithin("--partitions", partitions, 1, MAX_PARTITIONS);
+        requireWithin("--rate", rate == null ? 1 : rate, 1, MAX_RATE);
+        requireWithin("--replication-factor", replicationFactor, 1, brokers);
+        requireWithin("--min-insync-replicas", minInsyncReplicas, 1, replicationFactor);
+    }
+
+    /**
+     * The cluster that the drill has to start for its faults.
+     *
+     * @param failingDisks whether log directories fail before some of the faults
+     * @throws CommandFailure naming the wrong option
+     */
+    ClusterShape shape(DrillPlan plan, boolean failingDisks, Map<String, String> overrides) {
+        int size = brokers != null ? brokers : needs(plan, Need.SPARE_BROKER) ? DEFAULT_BROKERS + 1 : DEFAULT_BROKERS;
+        int servers = zooKeepers != null ? zooKeepers : needs(plan, Need.ENSEMBLE) ? ENSEMBLE : 1;
+        boolean smallDisk = needs(plan, Need.SMALL_DISK);
+        requireWithin("--brokers", size, 1, MAX_BROKERS);
+        requireWithin("--zookeepers", servers, 1, MAX_ZOOKEEPERS);
+        checkLoad(size);
+        plan.steps().forEach(step -> requireWithin("--victims", step.fault().victims(), 1, size));
+        if (needs(plan, Need.ENSEMBLE) && servers < ENSEMBLE) {
+            throw new CommandFailure("--fault zookeeper needs an ensemble: --zookeepers " + ENSEMBLE);
+        }
+        if (failingDisks && smallDisk) {
+            throw new CommandFailure("--failing-disks does not go with --fault disk");
+        }
+        if ((failingDisks || smallDisk) && replicationFactor < 2) {
+            throw new CommandFailure((failingDisks ? "--failing-disks" : "--fault disk")
+                    + " needs a --replication-factor of at least 2");
+        }
+        if (needs(plan, Need.SPARE_BROKER) && size <= replicationFactor) {
+            throw new CommandFailure(
+                    "--fault reassign needs more brokers than replicas: --brokers " + (replicationFactor + 1));
+        }
+        return new ClusterShape(
+                size, servers, failingDisks || smallDisk ? 2 : 1, needs(plan, Need.LINKS), smallDisk, overrides, keep);
+    }
+
+    /** @throws CommandFailure when a fault or an option needs a ZooKeeper, which a cluster in KRaft mode has not */
+    void requireNoZooKeeper(DrillPlan plan) {
+        for (Step step : plan.steps()) {
+            if (step.fault().needs().contains(Need.ZOOKEEPER)) {
+                throw new CommandFailure(
+                        "--fault " + step.fault().name() + " needs a ZooKeeper, and KRaft mode has none");
+            }
+        }
+        if (zooKeepers != null) {
+            throw new CommandFailure("--zookeepers is for a cluster with ZooKeeper, and KRaft mode has none");
+        }
+    }
+
+    private static boolean needs(DrillPlan plan, Need need) {
+        return plan.steps().stream().anyMatch(step -> step.fault().needs().contains(need));
+    }
+
+    /** Whether the user has chosen something about a cluster of the drill's own. */
+    boolean choosesZooKeepers() {
+        return zooKeepers != null;
+    }
+
+    boolean keep() {
+        return keep;
+    }
+
+    /** A workload with a new topic at each call. */
+    Workload workload() {
+        return Workload.onNewTopic(
+                partitions,
+                replicationFactor,
+                minInsyncReplicas,
+                rate == null ? Workload.DEFAULT_RATE_PER_PARTITION * partitions : rate,
+                transactions);
+    }
+}

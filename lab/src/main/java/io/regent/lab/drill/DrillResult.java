@@ -1,0 +1,62 @@
+package io.regent.lab.drill;
+
+import io.regent.lab.drill.transfer.TransferVerdict;
+import io.regent.lab.report.Spread;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of a drill.
+ *
+ * @param cluster description of the cluster
+ * @param workload what was written
+ * @param rounds the faults, in order
+ * @param longestGapsNanos for each partition, the longest time between two acknowledged writes around any of the faults
+ * @param verdict what became of the records
+ * @param consumed distinct records that the consumer group received
+ * @param transfers what became of the transactional load, if there was one
+ */
+public record DrillResult(
+        String cluster,
+        Workload workload,
+        List<RoundResult> rounds,
+        List<Long> longestGapsNanos,
+        Verdict verdict,
+        long consumed,
+        Optional<TransferVerdict> transfers) {
+    long longestGapNanos() {
+        return longestGapsNanos.stream().mapToLong(Long::longValue).max().orElse(0);
+    }
+
+    /** The median over all rounds of the longest gap in any partition. */
+    long medianGapNanos() {
+        long[] gaps = rounds.stream().mapToLong(RoundResult::longestGapNanos).toArray();
+        return gaps.length == 0 ? 0 : (long) Spread.of(gaps).median();
+    }
+
+    boolean recovered() {
+        return rounds.stream().allMatch(RoundResult::recovered);
+    }
+
+    /** What became of each fault. */
+    public List<Judgement> judgements() {
+        return Judgement.of(rounds);
+    }
+
+    boolean asExpected() {
+        return judgements().stream().allMatch(Judgement::asExpected);
+    }
+
+    /** Whether no acknowledged record is lost, the log holds no foreign ones, transactions held, and the cluster always recovered. */
+    public boolean unharmed() {
+        return verdict.nothingLost()
+                && verdict.foreign() == 0
+                && transfers.map(TransferVerdict::passed).orElse(true)
+                && recovered();
+    }
+
+    /** Whether the cluster is unharmed, and did what it should. */
+    boolean passed() {
+        return unharmed() && asExpected();
+    }
+}

@@ -1,0 +1,47 @@
+package io.regent.lab.drill;
+
+import io.regent.cli.common.Home;
+import java.io.PrintWriter;
+
+/**
+ * Shows the progress of a drill to the user.
+ *
+ * <p>One thread. No call takes longer than writing to the terminal.
+ */
+interface DrillView extends AutoCloseable {
+    /** A live view if standard output is a terminal, plain lines otherwise. */
+    static DrillView on(PrintWriter out) {
+        return Home.onTerminal() ? new TerminalView(out) : new PlainView(out);
+    }
+
+    /** Prints one line. */
+    void println(String line);
+
+    /** Prints the heading of a round. */
+    void round(String title);
+
+    /** Prints an event of the timeline. */
+    void moment(Moment moment);
+
+    /** Sets the load whose status is shown; null for none. */
+    void load(LoadStatus status);
+
+    /** Called repeatedly while the drill waits, to update the view. */
+    void tick();
+
+    /** Prints the results. */
+    void finished(DrillResult result);
+
+    /** Restores the terminal. */
+    @Override
+    void close();
+
+    /** The status of the producer and the consumer. */
+    interface LoadStatus {
+        WriteLedger ledger();
+
+        long consumed();
+
+        String lastError();
+    }
+}

@@ -1,0 +1,87 @@
+package io.regent.lab.drill;
+
+import io.regent.lab.drill.system.ClusterShape;
+import io.regent.lab.drill.system.ClusterUnderTest;
+import io.regent.lab.drill.system.DrilledSystem;
+import io.regent.lab.report.Invocation;
+import io.regent.lab.report.ReportFiles;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code regent compare failover}: the same drill on Regent, on Kafka in ZooKeeper mode and on Kafka in KRaft mode. */
+@Command(
+        name = "failover",
+        description = {
+            "Run the same drill on Regent, on Apache Kafka in ZooKeeper mode, and on Apache Kafka in KRaft mode.",
+            "One cluster after the other on this machine, each with default settings, up to 1 GB of heap for a broker,"
+                    + " the JVM's quick compiler, and the same load; in each, brokers are killed with kill -9 and started"
+                    + " again, or another --fault happens. In KRaft mode each broker is a controller as well, and the controller that is killed is the"
+                    + " leader of their quorum. Exits 1 when a record is lost or a cluster does not recover.",
+            "",
+            "Without --kafka-home and --kraft-home, a clone of Regent's sources fetches Apache Kafka with Maven into"
+                    + " it-tests/peers/kafka-3.9 and it-tests/peers/kafka-4. It runs without logging, Regent with its own."
+        })
+public final class FailoverCommand implements Callable<Integer> {
+
+    @Mixin
+    private DrillOptions options;
+
+    @Mixin
+    private SystemOptions chosen;
+
+    @Option(
+            names = "--kills",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Kills in each cluster, one after the other (default: 3).")
+    private int kills;
+
+    @Mixin
+    private ReportFiles files;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        Invocation invocation =
+                Invocation.of(spec.commandLine().getParseResult().originalArgs());
+        files.check();
+        DrillPlan plan = options.plan(kills, Optional.empty());
+        ClusterShape shape = options.shape(plan, false, Map.of());
+        if (chosen.names().contains(SystemOptions.Name.kraft)) {
+            options.requireNoZooKeeper(plan);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        // Find all systems first, so that a wrong directory is reported at once and not after the first drill.
+        List<DrilledSystem> systems =
+                chosen.names().stream().map(name -> chosen.find(name, out)).toList();
+        List<FailoverResult> results = new ArrayList<>();
+        for (DrilledSystem system : systems) {
+            results.add(new FailoverResult(system.name(), drilled(system, plan, shape, out)));
+            out.println();
+        }
+        out.println("On " + invocation.machine());
+        new FailoverReport(results).lines().forEach(out::println);
+        files.write(DrillJson.of(results), () -> FailoverHtml.of(results), invocation);
+        return results.stream().allMatch(result -> result.drill().passed()) ? 0 : 1;
+    }
+
+    private DrillResult drilled(DrilledSystem system, DrillPlan plan, ClusterShape shape, PrintWriter out) {
+        try (DrillView view = DrillView.on(out);
+                ClusterUnderTest cluster = system.start(shape, view::println)) {
+            DrillResult result = new Drill(cluster, options.workload(), plan, view).run();
+            view.finished(result);
+            return result;
+        }
+    }
+}

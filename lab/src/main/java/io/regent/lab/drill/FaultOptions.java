@@ -1,0 +1,125 @@
+package io.regent.lab.drill;
+
+import static io.regent.cli.common.CommandFailure.requireWithin;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.lab.drill.fault.Fault;
+import io.regent.lab.drill.fault.Faults;
+import io.regent.lab.drill.fault.Need;
+import io.regent.lab.drill.fault.PowerCut;
+import io.regent.lab.drill.fault.Victim;
+import java.util.OptionalLong;
+import picocli.CommandLine.Option;
+
+/**
+ * The options that describe one fault, on the command line and in a line of a {@link DrillFile}.
+ *
+ * <p>Filled by the command line; one thread.
+ */
+final class FaultOptions {
+    private static final int DEFAULT_PAUSE_S = 5;
+    private static final int MAX_ROUNDS = 10_000;
+
+    @Option(
+            names = "--fault",
+            paramLabel = "FAULT",
+            description =
+                    "kill (-9), stop (in order), hang (SIGSTOP), cut (no packets), cut-zookeeper (none between the"
+                            + " broker and ZooKeeper), znode (/controller is deleted), session (the controller's session ends),"
+                            + " zookeeper (its servers are killed), restart (all brokers in turn), reassign (kill while replicas"
+                            + " move), disk (a log directory fills up) or power (kill, loss of unflushed data, and a start at once)"
+                            + " (default: kill).")
+    private String fault;
+
+    @Option(
+            names = "--victim",
+            paramLabel = "BROKER",
+            description =
+                    "controller, leader (of partition 0), follower (the broker that leads most partitions, but is not"
+                            + " the controller), each (these three in turn) or a broker id (default: controller).")
+    private String victim;
+
+    @Option(
+            names = "--victims",
+            paramLabel = "N",
+            description = "For --fault power: how many brokers fail, of which --victim is the last (default: 1).")
+    private Integer victims;
+
+    @Option(
+            names = "--stagger",
+            paramLabel = "MS",
+            description = "For --fault power: the time between the deaths of two victims (default: 0, together).")
+    private Integer staggerMs;
+
+    @Option(
+            names = "--damaged",
+            paramLabel = "N",
+            description =
+                    "For --fault power: how many victims lose unflushed data, counted from the last (default: all).")
+    private Integer damaged;
+
+    @Option(
+            names = "--pause",
+            paramLabel = "SECONDS",
+            description = "How long to wait before each fault, after the cluster is healthy (default: 5).")
+    private Integer pauseSeconds;
+
+    @Option(
+            names = "--expect",
+            paramLabel = "MS",
+            description = "How long a partition may wait for a write (default: what the cluster's own rules promise).")
+    private Integer expectedMs;
+
+    /**
+     * @param rounds how often, or null for the fault's own number
+     * @param common the options for all faults of a file, or these same ones
+     * @throws CommandFailure naming the wrong option
+     */
+    Step step(Integer rounds, FaultOptions common) {
+        Fault kind = fault(common);
+        if (victim != null && !kind.needs().contains(Need.VICTIM)) {
+            throw new CommandFailure("--fault " + kind.name() + " has its own victim: leave out --victim");
+        }
+        int times = rounds == null ? kind.rounds() : rounds;
+        int pause = first(pauseSeconds, common.pauseSeconds, DEFAULT_PAUSE_S);
+        Integer expected = first(expectedMs, common.expectedMs, null);
+        requireWithin("--kills", times, 1, MAX_ROUNDS);
+        requireWithin("--pause", pause, 0, Integer.MAX_VALUE / 1_000);
+        requireWithin("--expect", expected == null ? 1 : expected, 1, Integer.MAX_VALUE);
+        Victim whom = kind.needs().contains(Need.VICTIM)
+                ? Victim.parse(first(victim, common.victim, "controller"))
+                : new Victim.Controller();
+        return new Step(
+                kind,
+                whom,
+                times,
+                pause * 1_000L,
+                expected == null ? OptionalLong.empty() : OptionalLong.of(expected),
+                false);
+    }
+
+    private Fault fault(FaultOptions common) {
+        Fault kind = Faults.named(first(fault, common.fault, "kill"));
+        if (kind instanceof PowerCut) {
+            return powerCut(common);
+        }
+        if (victims != null || staggerMs != null || damaged != null) {
+            throw new CommandFailure("--victims, --stagger and --damaged are for --fault power, not " + kind.name());
+        }
+        return kind;
+    }
+
+    private PowerCut powerCut(FaultOptions common) {
+        int failing = first(victims, common.victims, 1);
+        int apartMs = first(staggerMs, common.staggerMs, 0);
+        int losing = first(damaged, common.damaged, failing);
+        requireWithin("--victims", failing, 1, DrillOptions.MAX_BROKERS);
+        requireWithin("--stagger", apartMs, 0, Integer.MAX_VALUE);
+        requireWithin("--damaged", losing, 0, failing);
+        return new PowerCut(failing, apartMs, losing);
+    }
+
+    private static <T> T first(T own, T common, T otherwise) {
+        return own != null ? own : common != null ? common : otherwise;
+    }
+}

@@ -1,0 +1,29 @@
+package io.regent.lab.drill;
+
+import java.util.function.Consumer;
+
+/** Passes on the heading of each round and shows nothing, for a command that reports progress and results itself. */
+record HeadingsView(Consumer<String> headings) implements DrillView {
+    @Override
+    public void round(String title) {
+        headings.accept(title);
+    }
+
+    @Override
+    public void println(String line) {}
+
+    @Override
+    public void moment(Moment moment) {}
+
+    @Override
+    public void load(LoadStatus status) {}
+
+    @Override
+    public void tick() {}
+
+    @Override
+    public void finished(DrillResult result) {}
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,63 @@
+package io.regent.lab.drill;
+
+import io.regent.lab.drill.fault.Expectation;
+import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.report.Spread;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The rounds of one fault, held against what was expected. The median of their waits counts, so that one busy moment of the machine
+ * decides nothing.
+ *
+ * <p>Immutable; pure.
+ *
+ * @param fault its name
+ * @param expected what should have happened
+ * @param waitedMs the median over the rounds of the longest time that a partition waited for a write
+ * @param differences how the cluster differed from that; empty when it did not
+ */
+public record Judgement(String fault, Expectation expected, long waitedMs, List<String> differences) {
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    private record Key(String fault, Expectation expected) {}
+
+    /** One judgement for each fault and expectation. */
+    static List<Judgement> of(List<RoundResult> rounds) {
+        Map<Key, List<RoundResult>> groups = new LinkedHashMap<>();
+        for (RoundResult round : rounds) {
+            groups.computeIfAbsent(new Key(round.fault(), round.expected()), key -> new java.util.ArrayList<>())
+                    .add(round);
+        }
+        return groups.entrySet().stream()
+                .map(group -> of(group.getKey(), group.getValue()))
+                .toList();
+    }
+
+    private static Judgement of(Key key, List<RoundResult> rounds) {
+        long medianNanos = (long) Spread.of(
+                        rounds.stream().mapToLong(RoundResult::longestGapNanos).toArray())
+                .median();
+        long waitedMs = medianNanos / NANOS_PER_MS;
+        List<String> differences = rounds.stream()
+                .map(round -> round.first(Stage.ELECTED).isPresent())
+                .distinct()
+                .flatMap(elected -> key.expected.differences(waitedMs, elected).stream())
+                .distinct()
+                .toList();
+        return new Judgement(key.fault, key.expected, waitedMs, differences);
+    }
+
+    public boolean asExpected() {
+        return differences.isEmpty();
+    }
+
+    /** One line for people. */
+    public String text() {
+        return fault + ": "
+                + (asExpected()
+                        ? "as expected, " + expected.text() + " (" + waitedMs + " ms)"
+                        : "NOT as expected, " + String.join(", and ", differences));
+    }
+}

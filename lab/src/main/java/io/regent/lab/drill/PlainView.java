@@ -1,0 +1,54 @@
+package io.regent.lab.drill;
+
+import java.io.PrintWriter;
+
+/**
+ * Shows a drill as plain lines, for a pipe or a file.
+ *
+ * <p>As {@link DrillView} says.
+ */
+final class PlainView implements DrillView {
+    private final PrintWriter out;
+
+    PlainView(PrintWriter out) {
+        this.out = out;
+    }
+
+    @Override
+    public void println(String line) {
+        out.println(line);
+    }
+
+    @Override
+    public void round(String title) {
+        println("");
+        println(title);
+        println("");
+    }
+
+    @Override
+    public void moment(Moment moment) {
+        println(DrillText.moment(moment));
+    }
+
+    @Override
+    public void load(LoadStatus status) {
+        // Progress is only shown on a terminal.
+    }
+
+    @Override
+    public void tick() {
+        // Progress is only shown on a terminal.
+    }
+
+    @Override
+    public void finished(DrillResult result) {
+        println("");
+        DrillText.figures(result).forEach(this::println);
+    }
+
+    @Override
+    public void close() {
+        // Nothing to restore.
+    }
+}

@@ -1,0 +1,60 @@
+package io.regent.lab.drill;
+
+import io.regent.cli.node.ActiveController;
+import io.regent.lab.drill.fault.Expectation;
+import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.system.BrokerAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The result of one fault.
+ *
+ * @param fault its name
+ * @param title its heading
+ * @param brokers the ids of the brokers that were live before it
+ * @param expected what should have happened
+ * @param victim the broker that it hit
+ * @param controllerBefore the active controller before it
+ * @param interrupted the partitions that the victim led
+ * @param moments the timeline, in the order of time
+ * @param gaps for each partition its longest gaps, in times since the fault
+ * @param recovered whether every partition took writes again in time, and the victim rejoined the ISR
+ */
+public record RoundResult(
+        String fault,
+        String title,
+        List<Integer> brokers,
+        Expectation expected,
+        BrokerAddress victim,
+        ActiveController controllerBefore,
+        List<Integer> interrupted,
+        List<Moment> moments,
+        List<List<Gap>> gaps,
+        boolean recovered) {
+    /** For each partition, the longest time between two acknowledged writes. */
+    List<Long> longestGapsNanos() {
+        return gaps.stream()
+                .map(ofPartition ->
+                        ofPartition.stream().mapToLong(Gap::nanos).max().orElse(0))
+                .toList();
+    }
+
+    public long longestGapMs() {
+        return TimeUnit.NANOSECONDS.toMillis(longestGapNanos());
+    }
+
+    long longestGapNanos() {
+        return longestGapsNanos().stream().mapToLong(Long::longValue).max().orElse(0);
+    }
+
+    /** The time from the fault until the stage was first reached, in nanoseconds; empty if it was not reached. */
+    public Optional<Long> first(Stage stage) {
+        return moments.stream()
+                .filter(moment -> moment.stage() == stage)
+                .map(Moment::afterNanos)
+                .min(Comparator.naturalOrder());
+    }
+}

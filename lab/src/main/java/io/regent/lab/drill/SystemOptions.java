@@ -1,0 +1,66 @@
+package io.regent.lab.drill;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Home;
+import io.regent.lab.drill.system.DrilledSystem;
+import io.regent.lab.drill.system.KafkaMode;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The options that say which systems are compared. Filled by the command line; one thread. */
+public final class SystemOptions {
+    /** The systems that can be compared. */
+    public enum Name {
+        regent,
+        zookeeper,
+        kraft
+    }
+
+    @Option(
+            names = "--only",
+            paramLabel = "SYSTEM,...",
+            split = ",",
+            description = "Run only on these: ${COMPLETION-CANDIDATES}.")
+    private List<Name> only = List.of(Name.values());
+
+    @Option(
+            names = "--kafka-home",
+            paramLabel = "DIR",
+            description =
+                    "The Kafka in ZooKeeper mode: an unpacked Kafka 3.x distribution, or a directory with its jars.")
+    private Path kafkaHome;
+
+    @Option(
+            names = "--kraft-home",
+            paramLabel = "DIR",
+            description =
+                    "The Kafka in KRaft mode: an unpacked distribution, 3.3 or newer, or a directory with its jars.")
+    private Path kraftHome;
+
+    /** Those that are wanted, in the order of tables. */
+    public List<Name> names() {
+        if (only.isEmpty()) {
+            throw new CommandFailure("--only names no system");
+        }
+        return only.stream().distinct().sorted().toList();
+    }
+
+    /**
+     * @param out where to announce a download
+     * @throws CommandFailure when its jars are not there and cannot be fetched
+     */
+    public DrilledSystem find(Name name, PrintWriter out) {
+        return switch (name) {
+            case regent -> DrilledSystem.regent();
+            case zookeeper -> DrilledSystem.kafka(KafkaMode.zookeeper, kafkaHome, out);
+            case kraft -> DrilledSystem.kafka(KafkaMode.kraft, kraftHome, out);
+        };
+    }
+
+    /** Whether {@link #find} fetches the system if it is not there yet. */
+    public boolean mayDownload(Name name) {
+        return Home.isClone() && name != Name.regent && (name == Name.kraft ? kraftHome : kafkaHome) == null;
+    }
+}

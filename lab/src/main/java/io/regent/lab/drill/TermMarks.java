@@ -1,0 +1,36 @@
+package io.regent.lab.drill;
+
+import io.regent.cli.node.ActiveController;
+import io.regent.lab.drill.fault.Stage;
+
+/**
+ * Adds the end of a controller's term and the next election to a timeline.
+ *
+ * <p>Any thread.
+ */
+final class TermMarks implements ControllerWatch.Listener {
+    private final FailoverTimeline timeline;
+    private final ActiveController before;
+
+    TermMarks(FailoverTimeline timeline, ActiveController before) {
+        this.timeline = timeline;
+        this.before = before;
+    }
+
+    @Override
+    public void gone(long nanos) {
+        timeline.mark(Stage.CONTROLLER_GONE, nanos, "gone from ZooKeeper");
+    }
+
+    @Override
+    public void elected(ActiveController controller, long nanos) {
+        timeline.mark(Stage.ELECTED, nanos, controller.brokerId(), text(before, controller));
+    }
+
+    static String text(ActiveController before, ActiveController controller) {
+        boolean epochsKnown = before.epoch() != ActiveController.UNKNOWN_EPOCH
+                && controller.epoch() != ActiveController.UNKNOWN_EPOCH;
+        return "broker " + controller.brokerId()
+                + (epochsKnown ? ", epoch " + before.epoch() + " → " + controller.epoch() : "");
+    }
+}

@@ -1,0 +1,69 @@
+package io.regent.lab.drill.fault;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What should happen after a fault.
+ *
+ * @param controller what becomes of the active controller
+ * @param otherLeaders whether other brokers take over the victim's partitions
+ * @param longestWaitMs how long a partition may wait for a write, or {@link #NO_LIMIT}
+ * @param rule why it should
+ */
+public record Expectation(Controller controller, boolean otherLeaders, long longestWaitMs, String rule) {
+    /** The rules of the cluster are not known. */
+    public static final long NO_LIMIT = Long.MAX_VALUE;
+
+    /** What may become of the active controller. */
+    public enum Controller {
+        /** Another term begins, of the same node or another one. */
+        ELECTED,
+        STAYS,
+        /** Both are right. */
+        EITHER;
+
+        static Controller electedIf(boolean victimIsController) {
+            return victimIsController ? ELECTED : EITHER;
+        }
+    }
+
+    /** The same with another limit. */
+    public Expectation within(long waitMs) {
+        return new Expectation(controller, otherLeaders, waitMs, rule);
+    }
+
+    /** One sentence for people. */
+    public String text() {
+        String term = switch (controller) {
+            case ELECTED -> "a controller is elected, and ";
+            case STAYS -> "the controller stays, and ";
+            case EITHER -> "";
+        };
+        return term
+                + (longestWaitMs == NO_LIMIT
+                        ? "all partitions take writes again"
+                        : "no partition waits longer than " + longestWaitMs + " ms for a write");
+    }
+
+    /**
+     * How the cluster differed from this; empty when it did not.
+     *
+     * @param waitedMs the longest time that a partition waited for a write
+     * @param elected whether a controller was elected
+     */
+    public List<String> differences(long waitedMs, boolean elected) {
+        List<String> differences = new ArrayList<>();
+        if (waitedMs > longestWaitMs) {
+            differences.add(
+                    "a partition waited " + waitedMs + " ms for a write, and not " + longestWaitMs + " at most");
+        }
+        if (controller == Controller.ELECTED && !elected) {
+            differences.add("no controller was elected");
+        }
+        if (controller == Controller.STAYS && elected) {
+            differences.add("the controller did not stay");
+        }
+        return differences;
+    }
+}

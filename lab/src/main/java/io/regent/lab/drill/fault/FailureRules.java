@@ -1,0 +1,118 @@
+package io.regent.lab.drill.fault;
+
+import java.util.Map;
+
+/**
+ * How soon a cluster notices that a node has failed, by its configuration.
+ *
+ * <p>Immutable; any thread.
+ *
+ * @param config the settings of a broker; empty when they could not be read
+ * @param brokers how many there are
+ */
+public record FailureRules(Map<String, String> config, int brokers) {
+    private static final String DETECTION = "regent.failure.detection";
+    private static final String SILENCE = "regent.failure.silence.timeout.ms";
+    private static final String HEARTBEAT = "regent.failure.heartbeat.timeout.ms";
+    private static final String ZOOKEEPER_SESSION = "zookeeper.session.timeout.ms";
+    private static final String BROKER_SESSION = "broker.session.timeout.ms";
+    private static final String QUORUM_FETCH = "controller.quorum.fetch.timeout.ms";
+
+    /** A node counts as dead for its silence only if two others notice it. */
+    private static final int BROKERS_FOR_SILENCE = 3;
+
+    /** ZooKeeper rounds the end of a session up to its next tick. */
+    private static final long TICK_MS = 2_000;
+
+    /**
+     * Elections, and the search of clients for the new leaders. Far more than a quick machine needs, and far less than the end of a
+     * session takes.
+     */
+    private static final long FAILOVER_MS = 5_000;
+
+    /** The same, where a promise is to be held. */
+    private static final long PROMPT_FAILOVER_MS = 1_000;
+
+    /** A write every 20 ms, and a client that is told of the new leader at once. */
+    private static final long HANDOVER_MS = 100;
+
+    /**
+     * The longest time that a partition should wait for a write, and why.
+     *
+     * @param waitMs in milliseconds, or {@link Expectation#NO_LIMIT}
+     */
+    record Limit(long waitMs, String rule) {}
+
+    private boolean known() {
+        return !config.isEmpty();
+    }
+
+    public boolean isRegent() {
+        return config.containsKey(DETECTION);
+    }
+
+    private boolean watchesConnections() {
+        return "connection".equals(config.get(DETECTION));
+    }
+
+    private long number(String key) {
+        String value = config.get(key);
+        return value == null ? 0 : Long.parseLong(value);
+    }
+
+    /** After the death of a process. */
+    Limit afterDeath(boolean controller) {
+        return watchesConnections()
+                ? new Limit(FAILOVER_MS, "the connections of a dead process close at once")
+                : afterSession(controller);
+    }
+
+    /** After a node has fallen silent. */
+    Limit afterSilence(boolean controller) {
+        if (watchesConnections() && number(SILENCE) > 0 && brokers >= BROKERS_FOR_SILENCE) {
+            return new Limit(
+                    number(SILENCE) + PROMPT_FAILOVER_MS,
+                    "a node that answers most of the others nothing for " + SILENCE + " (" + number(SILENCE)
+                            + ") counts as dead");
+        }
+        if (watchesConnections() && number(HEARTBEAT) > 0) {
+            return new Limit(
+                    number(HEARTBEAT) * 4 / 3 + PROMPT_FAILOVER_MS,
+                    "a node that does not answer heartbeats for " + HEARTBEAT + " (" + number(HEARTBEAT)
+                            + ") counts as dead");
+        }
+        return afterSession(controller);
+    }
+
+    /** After a node has lost its session with ZooKeeper, or in KRaft mode with the controller. */
+    Limit afterSession(boolean controller) {
+        if (!known()) {
+            return new Limit(Expectation.NO_LIMIT, "the brokers' settings cannot be read");
+        }
+        if (config.getOrDefault("process.roles", "").isBlank()) {
+            long timeoutMs = number(ZOOKEEPER_SESSION);
+            return new Limit(
+                    timeoutMs + TICK_MS + FAILOVER_MS,
+                    "its ZooKeeper session ends after " + ZOOKEEPER_SESSION + " (" + timeoutMs + ")");
+        }
+        long timeoutMs = number(BROKER_SESSION);
+        String rule = "its session ends after " + BROKER_SESSION + " (" + timeoutMs + ")";
+        return controller
+                ? new Limit(
+                        timeoutMs + number(QUORUM_FETCH) + FAILOVER_MS,
+                        rule + ", which begins anew when the quorum has another leader")
+                : new Limit(timeoutMs + FAILOVER_MS, rule);
+    }
+
+    /** While nothing fails that a write needs. */
+    Limit undisturbed(String rule) {
+        return isRegent()
+                ? new Limit(HANDOVER_MS, rule)
+                : new Limit(known() ? FAILOVER_MS : Expectation.NO_LIMIT, rule);
+    }
+
+    /** After the failure of something that a broker reports itself. */
+    Limit afterReport(String rule) {
+        return new Limit(!known() ? Expectation.NO_LIMIT : isRegent() ? PROMPT_FAILOVER_MS : FAILOVER_MS, rule);
+    }
+}

@@ -1,0 +1,58 @@
+package io.regent.lab.drill.fault;
+
+import java.util.Set;
+
+/**
+ * One kind of fault: what it does, how it is undone, and what should happen meanwhile.
+ *
+ * <p>Immutable. Only the drill's thread calls {@link #strike} and {@link #undo}.
+ */
+public interface Fault {
+    /** What clients notice of the victim. */
+    enum Effect {
+        /** Nothing but new leaders. */
+        NONE,
+        /** It closes its connections. */
+        DEATH,
+        /** Its connections stay open, and it answers nothing. Each request to it waits for the client's own timeout. */
+        SILENCE
+    }
+
+    /** The name on the command line. */
+    String name();
+
+    Set<Need> needs();
+
+    /** How often it happens if the user does not say. */
+    default int rounds() {
+        return 1;
+    }
+
+    /** How many brokers it needs to fail. */
+    default int victims() {
+        return 1;
+    }
+
+    Effect effect();
+
+    /**
+     * The heading of a round.
+     *
+     * @param victim the broker and its roles
+     */
+    String title(String victim);
+
+    /** What should happen, and by which rule. Pure. */
+    Expectation expected(Situation before);
+
+    /** Does it. */
+    void strike(Scene scene);
+
+    /** Undoes it, and waits until all replicas are in sync again; false when they are not in time. */
+    boolean undo(Scene scene);
+
+    /** How long it lasts at least, after partitions have taken writes again. */
+    default long lastsMs() {
+        return 500;
+    }
+}

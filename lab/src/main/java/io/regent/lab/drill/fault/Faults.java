@@ -1,0 +1,37 @@
+package io.regent.lab.drill.fault;
+
+import io.regent.cli.common.CommandFailure;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** All faults, by their names. Immutable; any thread. */
+public final class Faults {
+    private static final List<Fault> ALL = List.of(
+            new Kill(),
+            new Stop(),
+            new Hang(),
+            new Cut(false),
+            new Cut(true),
+            new DeletedZnode(),
+            new ExpiredSession(),
+            new LostZooKeeper(),
+            new RollingRestart(),
+            new KillDuringMoves(),
+            new FullDisk(),
+            new PowerCut(1, 0, 1));
+
+    private Faults() {}
+
+    public static List<Fault> all() {
+        return ALL;
+    }
+
+    /** @throws CommandFailure when there is no such fault */
+    public static Fault named(String name) {
+        return ALL.stream()
+                .filter(fault -> fault.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure("--fault is "
+                        + ALL.stream().map(Fault::name).collect(Collectors.joining(", ")) + ", not: " + name));
+    }
+}

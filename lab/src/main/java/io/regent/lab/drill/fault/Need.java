@@ -1,0 +1,18 @@
+package io.regent.lab.drill.fault;
+
+/** What a fault takes. */
+public enum Need {
+    /** One broker, which the user can choose. The others hit the active controller, ZooKeeper or all brokers. */
+    VICTIM,
+    /** Nodes that the drill has started itself. */
+    OWN_CLUSTER,
+    ZOOKEEPER,
+    /** Several ZooKeeper servers. */
+    ENSEMBLE,
+    /** A broker without a replica. */
+    SPARE_BROKER,
+    /** Connections that can be cut. */
+    LINKS,
+    /** Log directories that can be filled. */
+    SMALL_DISK
+}

@@ -1,0 +1,67 @@
+package io.regent.lab.drill.fault;
+
+import io.regent.lab.drill.system.BrokerAddress;
+import io.regent.lab.drill.system.ClusterUnderTest;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.apache.zookeeper.ZooKeeper;
+
+/**
+ * The cluster in which a fault happens, and the timeline on which it leaves its marks.
+ *
+ * <p>Only the drill's thread uses it.
+ */
+public interface Scene {
+    ClusterUnderTest cluster();
+
+    /** The broker that the fault hits; for a fault of ZooKeeper or of all brokers, the active controller. */
+    BrokerAddress victim();
+
+    /** The brokers that were live before the fault, by id. */
+    List<BrokerAddress> brokers();
+
+    /** The topic to which the drill writes. */
+    String topic();
+
+    /** How often this fault has happened, this time included. */
+    int round();
+
+    /** The drill's session with the cluster's ZooKeeper. */
+    ZooKeeper zooKeeperSession();
+
+    /** Called when all is prepared: the fault happens now, and the times of all events count from here. */
+    void begin();
+
+    /** Adds an event to the timeline. The first one is the fault itself. */
+    void mark(Stage stage, String text);
+
+    /** The same, for an event by which a broker fails or returns. */
+    void mark(Stage stage, BrokerAddress broker, String text);
+
+    /** Waits for the time of {@code --pause}. */
+    void pause();
+
+    /** Waits for this many milliseconds. */
+    void sleep(long ms);
+
+    /** Runs damage to the logs of killed brokers, and notes the records that it removes from all of their replicas. */
+    void damageLogs(List<BrokerAddress> down, Runnable damage);
+
+    /** Starts a killed broker without waiting for it, and again whenever it exits in this round, as a supervisor would. */
+    void startSupervised(BrokerAddress broker);
+
+    /** Waits until a condition holds; false when it does not in time. */
+    boolean await(BooleanSupplier condition);
+
+    /** Waits until a broker is in the ISR of all of its partitions; false when it is not in time. */
+    boolean awaitInSync(BrokerAddress broker);
+
+    /** Starts a broker again that does not run or is shutting down, and waits until it is in sync; false when it is not in time. */
+    default boolean startAgain(BrokerAddress broker) {
+        if (!cluster().canRestart()) {
+            return true;
+        }
+        mark(Stage.RESTARTED, broker, cluster().restart(broker));
+        return awaitInSync(broker);
+    }
+}

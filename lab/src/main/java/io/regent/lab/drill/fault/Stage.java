@@ -1,0 +1,30 @@
+package io.regent.lab.drill.fault;
+
+/** The stages of a fault and its failover, in their usual order. Scripts read the names and labels: they stay. */
+public enum Stage {
+    KILLED("killed"),
+    FAULT("fault"),
+    TAILS_LOST("tails lost"),
+    NOTICED("noticed"),
+    CONTROLLER_GONE("/controller"),
+    ELECTED("elected"),
+    LEADERS_MOVED("leaders moved"),
+    WRITABLE("writable"),
+    RECOVERED("recovered"),
+    STOPPED("stopped"),
+    UNDONE("undone"),
+    RESTARTED("restarted"),
+    REJOINED("in the ISR"),
+    MOVED("moved"),
+    GAVE_UP("gave up");
+
+    private final String label;
+
+    Stage(String label) {
+        this.label = label;
+    }
+
+    public String label() {
+        return label;
+    }
+}

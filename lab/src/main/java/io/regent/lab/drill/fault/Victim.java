@@ -1,0 +1,54 @@
+package io.regent.lab.drill.fault;
+
+import io.regent.cli.common.CommandFailure;
+import java.util.List;
+
+/** The broker that a drill kills. */
+public sealed interface Victim {
+    /** The active controller at the time of the kill. */
+    record Controller() implements Victim {}
+
+    /** The leader of partition 0 at the time of the kill. */
+    record Leader() implements Victim {}
+
+    /** The broker that leads most of the topic's partitions, but is not the controller. */
+    record Follower() implements Victim {}
+
+    /** The controller, the leader and the follower in turn. */
+    record Each() implements Victim {
+        private static final List<Victim> TURNS = List.of(new Controller(), new Leader(), new Follower());
+    }
+
+    /** The kind of victim in a round, counted from 1. */
+    default Victim in(int round) {
+        return this instanceof Each ? Each.TURNS.get((round - 1) % Each.TURNS.size()) : this;
+    }
+
+    /** The broker with this id. */
+    record Broker(int id) implements Victim {}
+
+    /** Reads {@code controller}, {@code leader}, {@code follower}, {@code each} or a broker id. */
+    static Victim parse(String text) {
+        return switch (text) {
+            case "controller" -> new Controller();
+            case "leader" -> new Leader();
+            case "follower" -> new Follower();
+            case "each" -> new Each();
+            default -> {
+                try {
+                    int id = Integer.parseInt(text);
+                    if (id >= 0) {
+                        yield new Broker(id);
+                    }
+                } catch (NumberFormatException e) {
+                    throw unreadable(text, e);
+                }
+                throw unreadable(text, null);
+            }
+        };
+    }
+
+    private static CommandFailure unreadable(String text, NumberFormatException cause) {
+        return new CommandFailure("--victim is controller, leader, follower, each or a broker id, not: " + text, cause);
+    }
+}

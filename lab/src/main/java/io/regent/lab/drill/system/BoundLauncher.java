@@ -1,0 +1,24 @@
+package io.regent.lab.drill.system;
+
+import io.regent.cli.common.BoundProcess;
+import io.regent.cli.node.NodeLauncher;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Starts each node as a {@link BoundProcess}. Immutable; any thread. */
+public record BoundLauncher(NodeLauncher launcher) implements NodeLauncher {
+    @Override
+    public String name() {
+        return launcher.name();
+    }
+
+    @Override
+    public List<String> zooKeeperCommand(Path properties) {
+        return BoundProcess.command(launcher.zooKeeperCommand(properties));
+    }
+
+    @Override
+    public List<String> brokerCommand(Path properties) {
+        return BoundProcess.command(launcher.brokerCommand(properties));
+    }
+}

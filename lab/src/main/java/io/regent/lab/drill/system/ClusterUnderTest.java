@@ -1,0 +1,59 @@
+package io.regent.lab.drill.system;
+
+import io.regent.cli.common.CommandFailure;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A cluster that a drill may kill brokers of: one that it started itself, or the user's.
+ *
+ * <p>One thread at a time, but {@link #close()} may come from another when the drill is interrupted.
+ */
+public interface ClusterUnderTest extends AutoCloseable {
+    /** A description for display. */
+    String description();
+
+    /** The {@code bootstrap.servers} of its clients. */
+    String bootstrap();
+
+    /** The connect string of its ZooKeeper, if there is one that the drill can read. */
+    Optional<String> zooKeeper();
+
+    /** The controller listeners of its KRaft quorum, if it has one that the drill can reach. */
+    default List<BrokerAddress> voters() {
+        return List.of();
+    }
+
+    /**
+     * Kills a broker's process without a controlled shutdown. Returns a description for the timeline.
+     *
+     * @throws io.regent.cli.common.CommandFailure when the broker cannot be killed
+     */
+    String kill(BrokerAddress victim);
+
+    boolean canRestart();
+
+    /**
+     * Makes a log directory of a running broker unusable, one that holds partitions of this topic. {@link #restart} repairs it.
+     * Returns the directory.
+     */
+    default String failDisk(BrokerAddress victim, String topic) {
+        throw new CommandFailure("log directories fail only in a cluster of the drill's own");
+    }
+
+    /**
+     * The nodes' processes and connections.
+     *
+     * @throws CommandFailure when the drill has not started them itself
+     */
+    default OwnNodes nodes() {
+        throw new CommandFailure("only kill -9 reaches the brokers of " + description());
+    }
+
+    /** Starts a broker again that was killed or is shutting down, without waiting until it serves. Returns a description for the timeline. */
+    String restart(BrokerAddress victim);
+
+    /** Stops and deletes everything that the drill itself has started. */
+    @Override
+    void close();
+}

@@ -1,0 +1,79 @@
+package io.regent.lab.drill.system;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.ClassArchive;
+import io.regent.cli.node.NodeLauncher;
+import io.regent.cli.node.RegentLauncher;
+import io.regent.lab.node.KRaftLauncher;
+import io.regent.lab.node.KafkaJars;
+import io.regent.lab.node.KafkaLauncher;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * A system that a drill can start a cluster of: Regent or Apache Kafka.
+ *
+ * <p>Immutable; any thread.
+ */
+public sealed interface DrilledSystem {
+    /** The name in tables. */
+    String name();
+
+    /**
+     * Starts a cluster and waits until all brokers serve.
+     *
+     * @param progress receives lines for the user
+     * @throws CommandFailure when it does not start; nothing is left behind
+     */
+    OwnCluster start(ClusterShape shape, Consumer<String> progress);
+
+    static DrilledSystem regent() {
+        return new OnZooKeeper("Regent", new RegentLauncher());
+    }
+
+    /**
+     * Apache Kafka.
+     *
+     * @param home a Kafka distribution, or null to download one with Maven
+     * @param out where to announce the download
+     * @throws CommandFailure when there is no Kafka with this mode
+     */
+    static DrilledSystem kafka(KafkaMode mode, Path home, PrintWriter out) {
+        return switch (mode) {
+            case zookeeper -> {
+                KafkaLauncher launcher = new KafkaLauncher(home == null ? KafkaJars.fetched(out) : home);
+                yield new OnZooKeeper("Kafka " + launcher.version() + " ZooKeeper", launcher);
+            }
+            case kraft -> {
+                KRaftLauncher launcher =
+                        new KRaftLauncher(home == null ? KafkaJars.fetched(KafkaJars.Line.NEWEST, out) : home);
+                yield new Quorum("Kafka " + launcher.version() + " KRaft", launcher);
+            }
+        };
+    }
+
+    /** Brokers with a ZooKeeper. */
+    record OnZooKeeper(String name, NodeLauncher launcher) implements DrilledSystem {
+        @Override
+        public OwnCluster start(ClusterShape shape, Consumer<String> progress) {
+            ClassArchive.prepare(progress);
+            progress.accept("Starting " + (shape.zooKeepers() == 1 ? "a ZooKeeper" : shape.zooKeepers() + " ZooKeepers")
+                    + " and " + shape.brokers() + " brokers of " + launcher.name());
+            return OwnCluster.start(launcher, shape);
+        }
+    }
+
+    /** Nodes in KRaft mode, each broker and controller. */
+    record Quorum(String name, KRaftLauncher launcher) implements DrilledSystem {
+        @Override
+        public OwnCluster start(ClusterShape shape, Consumer<String> progress) {
+            if (shape.logDirs() > 1) {
+                throw new CommandFailure("in KRaft mode each broker of a drill has one log directory");
+            }
+            progress.accept("Starting " + shape.brokers() + " brokers of " + launcher.name()
+                    + ", each of them a controller as well");
+            return OwnCluster.startQuorum(launcher, shape);
+        }
+    }
+}

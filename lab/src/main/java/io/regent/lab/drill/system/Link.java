@@ -1,0 +1,200 @@
+package io.regent.lab.drill.system;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.regent.cli.common.CommandFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A way from some clients to one server of this machine: a proxy that forwards connections, and can be cut. While it is cut it
+ * behaves like a network that drops all packets. Connections stay open and silent, new ones are not accepted, and what was sent
+ * arrives when the link is mended.
+ *
+ * <p>While the server does not listen, the link refuses connections, too, so that both look alike to those who watch the server.
+ *
+ * <p>Any thread. Its own threads end with {@link #close} or with the JVM.
+ */
+final class Link implements AutoCloseable {
+    /** Connections that the system accepts before this proxy does. */
+    private static final int BACKLOG = 8;
+
+    /** The queue takes one more than the backlog. The last one waits in vain. */
+    private static final int FILLERS = BACKLOG + 2;
+
+    /** How long a cut waits for this proxy to stop accepting, which takes it one turn on a core. */
+    private static final long HOLD_TIMEOUT_S = 5;
+
+    private static final long SERVER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final InetSocketAddress address;
+    private final InetSocketAddress server;
+    private final Gate gate = new Gate();
+    private final Semaphore held = new Semaphore(0);
+    private final List<SocketChannel> fillers = new ArrayList<>();
+    private volatile boolean closed;
+    private volatile ServerSocket listening;
+
+    /**
+     * @param port where clients connect
+     * @param serverPort where the server listens
+     */
+    Link(int port, int serverPort) {
+        this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort);
+        start(this::run);
+    }
+
+    int port() {
+        return address.getPort();
+    }
+
+    synchronized void cut() {
+        held.drainPermits();
+        gate.shut();
+        try {
+            // This proxy accepts one more connection. Were that later, it would make room in the queue.
+            addFiller();
+            ServerSocket socket = listening;
+            if (socket != null && !socket.isClosed()) {
+                var unused = Uninterruptibles.tryAcquireUninterruptibly(held, Duration.ofSeconds(HOLD_TIMEOUT_S));
+            }
+            // The system drops requests for new connections while the queue of accepted ones is full.
+            for (int filler = 0; filler < FILLERS; filler++) {
+                addFiller();
+            }
+        } catch (IOException e) {
+            throw new CommandFailure("cannot cut the connections to port " + port() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void addFiller() throws IOException {
+        SocketChannel channel = SocketChannel.open();
+        fillers.add(channel);
+        channel.configureBlocking(false);
+        var unused = channel.connect(address);
+    }
+
+    synchronized void mend() {
+        fillers.forEach(Link::closeQuietly);
+        fillers.clear();
+        gate.open();
+    }
+
+    private void run() {
+        while (!closed) {
+            if (serverListens()) {
+                try (ServerSocket socket = new ServerSocket()) {
+                    socket.setReuseAddress(true);
+                    socket.bind(address, BACKLOG);
+                    listening = socket;
+                    serve(socket);
+                } catch (IOException e) {
+                    // Closed, or the port is not free yet: the next turn tells.
+                    LockSupport.parkNanos(SERVER_POLL_NANOS);
+                } catch (InterruptedException e) {
+                    return;
+                }
+            } else {
+                LockSupport.parkNanos(SERVER_POLL_NANOS);
+            }
+        }
+    }
+
+    private boolean serverListens() {
+        try (Socket probe = new Socket()) {
+            probe.connect(server);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Returns when the server refuses a connection. */
+    private void serve(ServerSocket socket) throws IOException, InterruptedException {
+        while (!closed) {
+            Socket client = socket.accept();
+            if (gate.isShut()) {
+                held.release();
+                gate.pass();
+            }
+            Socket target = new Socket();
+            try {
+                target.connect(server);
+            } catch (IOException e) {
+                // With a reset, as from a process that has just ended.
+                client.setSoLinger(true, 0);
+                client.close();
+                target.close();
+                return;
+            }
+            client.setTcpNoDelay(true);
+            target.setTcpNoDelay(true);
+            start(() -> copy(client, target));
+            start(() -> copy(target, client));
+        }
+    }
+
+    private void copy(Socket from, Socket to) {
+        byte[] buffer = new byte[16 * 1024];
+        try {
+            InputStream in = from.getInputStream();
+            OutputStream out = to.getOutputStream();
+            for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                gate.pass();
+                out.write(buffer, 0, length);
+            }
+        } catch (IOException e) {
+            // One side is gone; the other one learns of it below.
+        } catch (InterruptedException e) {
+            return;
+        }
+        closeBoth(from, to);
+    }
+
+    private void closeBoth(Socket from, Socket to) {
+        try {
+            // The end of a connection does not get through a cut either.
+            gate.pass();
+        } catch (InterruptedException e) {
+            return;
+        } finally {
+            closeQuietly(from);
+            closeQuietly(to);
+        }
+    }
+
+    private static void closeQuietly(AutoCloseable socket) {
+        try {
+            socket.close();
+        } catch (Exception e) {
+            // It is not used any more.
+            return;
+        }
+    }
+
+    private static void start(Runnable task) {
+        Thread.ofVirtual().name("link").start(task);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        mend();
+        ServerSocket socket = listening;
+        if (socket != null) {
+            closeQuietly(socket);
+        }
+    }
+}

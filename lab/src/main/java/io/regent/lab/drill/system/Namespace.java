@@ -1,0 +1,68 @@
+package io.regent.lab.drill.system;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A network namespace of Linux. It has no name, and lasts as long as a child process that ends with this JVM. So the namespace and
+ * its devices go with the JVM, however that ends.
+ *
+ * <p>One thread.
+ */
+final class Namespace implements AutoCloseable {
+    private final Process holder;
+
+    /** @throws IOException where the user may not make one, or a program for it is missing */
+    Namespace() throws IOException {
+        holder = new ProcessBuilder("unshare", "--net", "sh", "-c", "ip link set lo up && echo && exec cat")
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        if (holder.getInputStream().read() < 0) {
+            throw new IOException("cannot make a network namespace");
+        }
+    }
+
+    /** The process by which {@code ip} finds it. */
+    long pid() {
+        return holder.pid();
+    }
+
+    /** The command that runs this one in the namespace, as the same process. */
+    List<String> enter(List<String> command) {
+        return Stream.concat(Stream.of("nsenter", "--net", "--target", Long.toString(pid())), command.stream())
+                .toList();
+    }
+
+    /** As {@link #runOutside}, but in the namespace. */
+    void run(String... lines) throws IOException {
+        execute(enter(shell(lines)));
+    }
+
+    /**
+     * Runs lines of the shell in the network of this JVM. They must hold no text from users.
+     *
+     * @throws IOException with the output, when one of them fails
+     */
+    static void runOutside(String... lines) throws IOException {
+        execute(shell(lines));
+    }
+
+    private static List<String> shell(String... lines) {
+        return List.of("sh", "-ec", String.join("\n", lines));
+    }
+
+    private static void execute(List<String> command) throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IOException(command.getLast() + ": " + output.strip());
+        }
+    }
+
+    @Override
+    public void close() {
+        holder.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,46 @@
+package io.regent.lab.drill.system;
+
+import io.regent.cli.cluster.ClusterFiles;
+import io.regent.cli.cluster.ClusterState;
+import io.regent.cli.cluster.LocalCluster;
+import io.regent.cli.node.NodeLauncher;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** The connections of a drill's own cluster, from which a broker can be cut off. One thread. */
+interface Network extends AutoCloseable {
+    /**
+     * Network namespaces where the user may make them, and proxies elsewhere or with {@code -Dregent.no.namespaces=true}.
+     *
+     * @param controllerPorts in KRaft mode the port of each controller, by the node's id; empty with ZooKeeper
+     */
+    static Network open(ClusterState state, SortedMap<Integer, Integer> controllerPorts) {
+        Optional<Network> namespaces = Boolean.getBoolean("regent.no.namespaces")
+                ? Optional.empty()
+                : NamespaceNetwork.open(state.brokerPorts().keySet());
+        return namespaces.orElseGet(() -> new ProxyNetwork(state, controllerPorts));
+    }
+
+    /** What it is made of, for people. */
+    String name();
+
+    /** A cluster whose nodes start in this network. */
+    default LocalCluster cluster(ClusterFiles files, NodeLauncher launcher, ClusterState state) {
+        return new LocalCluster(files, launcher, state);
+    }
+
+    /** The settings that a broker needs in this network. */
+    default Map<String, String> settingsOf(int broker) {
+        return Map.of();
+    }
+
+    /** Drops all that a broker and the rest send each other, or only what it and ZooKeeper do. */
+    void cut(int broker, boolean fromZooKeeperOnly);
+
+    /** Ends all cuts. */
+    void mend();
+
+    @Override
+    void close();
+}

@@ -1,0 +1,265 @@
+package io.regent.lab.drill.system;
+
+import io.regent.cli.cluster.ClusterFiles;
+import io.regent.cli.cluster.ClusterState;
+import io.regent.cli.cluster.LocalCluster;
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.cluster.Readiness;
+import io.regent.cli.common.BoundProcess;
+import io.regent.cli.common.CleanUp;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.TemporaryDirectory;
+import io.regent.cli.node.FreePorts;
+import io.regent.cli.node.NodeLauncher;
+import io.regent.cli.node.Signal;
+import io.regent.lab.node.KRaftLauncher;
+import io.regent.lab.node.ProcessMemory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A cluster that a drill starts on this machine, on free ports and in a temporary directory.
+ *
+ * <p>As {@link ClusterUnderTest} says. It is stopped when the JVM ends.
+ */
+public final class OwnCluster implements ClusterUnderTest {
+    private static final long START_TIMEOUT_MS = 120_000;
+
+    private final LocalCluster cluster;
+    private final String description;
+    private final TemporaryDirectory directory;
+    private final boolean keep;
+    private final CleanUp cleanUp;
+    private final Optional<Network> network;
+    private final LocalNodes nodes;
+    private final FailedDisks failedDisks = new FailedDisks();
+    private final List<BrokerAddress> voters = new ArrayList<>();
+    private long startMs;
+
+    private OwnCluster(
+            LocalCluster cluster,
+            String description,
+            TemporaryDirectory directory,
+            boolean keep,
+            Optional<Network> network) {
+        this.cluster = cluster;
+        this.description = description;
+        this.directory = directory;
+        this.keep = keep;
+        this.network = network;
+        this.cleanUp = new CleanUp("drill-cleanup", this::clear);
+        this.nodes = new LocalNodes(cluster, network, cleanUp);
+    }
+
+    /**
+     * Starts ZooKeeper and brokers, and waits until all of them serve.
+     *
+     * @throws CommandFailure when it does not start; nothing is left behind
+     */
+    static OwnCluster start(NodeLauncher launcher, ClusterShape shape) {
+        int servers = shape.zooKeepers();
+        List<Integer> free = freePorts(servers + shape.brokers());
+        ClusterState state =
+                new ClusterState(free.subList(0, servers), byId(free.subList(servers, free.size())), Map.of());
+        return make(launcher, state, shape, new TreeMap<>()).started(own -> {
+            own.cluster.writeProperties(shape.logDirs(), id -> own.settings(id, shape));
+            state.zooKeepers().forEach(own::startNode);
+            new Readiness(own.cluster, START_TIMEOUT_MS).awaitZooKeeper();
+        });
+    }
+
+    private static NodeLauncher small(NodeLauncher launcher) {
+        SmallDisk.requirePossible();
+        return new SmallDisk(launcher, "data-2");
+    }
+
+    /**
+     * Starts nodes in KRaft mode (KIP-500), each broker and controller, and waits until all of them serve.
+     *
+     * @throws CommandFailure when it does not start; nothing is left behind
+     */
+    static OwnCluster startQuorum(KRaftLauncher launcher, ClusterShape shape) {
+        int brokers = shape.brokers();
+        List<Integer> free = freePorts(2 * brokers);
+        ClusterState state = new ClusterState(ClusterState.NO_ZOOKEEPER, byId(free.subList(0, brokers)), Map.of());
+        SortedMap<Integer, Integer> controllerPorts = byId(free.subList(brokers, 2 * brokers));
+        return make(launcher, state, shape, controllerPorts).started(own -> {
+            own.cluster.writeQuorumProperties(controllerPorts, id -> own.settings(id, shape));
+            controllerPorts.forEach(
+                    (id, port) -> own.voters.add(new BrokerAddress(id, own.cluster.hostOf(NodeName.broker(id)), port)));
+            String clusterId = Uuid.randomUuid().toString();
+            for (NodeName node : own.cluster.brokers()) {
+                own.prepareNode(node, launcher.formatCommand(own.cluster.files().properties(node), clusterId));
+            }
+        });
+    }
+
+    private static OwnCluster make(
+            NodeLauncher launcher,
+            ClusterState state,
+            ClusterShape shape,
+            SortedMap<Integer, Integer> controllerPorts) {
+        NodeLauncher bound = new BoundLauncher(launcher);
+        NodeLauncher used = shape.smallDisk() ? small(bound) : bound;
+        Optional<Network> network =
+                shape.divisible() ? Optional.of(Network.open(state, controllerPorts)) : Optional.empty();
+        TemporaryDirectory directory = new TemporaryDirectory("regent-drill-");
+        if (shape.keep()) {
+            directory.keep();
+        }
+        ClusterFiles files = new ClusterFiles(directory.path());
+        return new OwnCluster(
+                network.map(own -> own.cluster(files, used, state))
+                        .orElseGet(() -> new LocalCluster(files, used, state)),
+                state.brokerPorts().size() + " brokers of " + launcher.name() + " in " + files.directory()
+                        + network.map(own -> ", connected by " + own.name()).orElse(""),
+                directory,
+                shape.keep(),
+                network);
+    }
+
+    private Map<String, String> settings(int broker, ClusterShape shape) {
+        Map<String, String> settings = new HashMap<>(shape.overrides());
+        network.ifPresent(links -> settings.putAll(links.settingsOf(broker)));
+        return settings;
+    }
+
+    private OwnCluster started(Consumer<OwnCluster> beforeItsBrokers) {
+        try {
+            beforeItsBrokers.accept(this);
+            long startedNanos = System.nanoTime();
+            cluster.brokers().forEach(this::startNode);
+            new Readiness(cluster, START_TIMEOUT_MS).awaitBrokers(cluster.brokers());
+            startMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
+            return this;
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private static List<Integer> freePorts(int count) {
+        try {
+            return FreePorts.free(count);
+        } catch (IOException e) {
+            throw new CommandFailure(e.getMessage(), e);
+        }
+    }
+
+    private static SortedMap<Integer, Integer> byId(List<Integer> ports) {
+        SortedMap<Integer, Integer> byId = new TreeMap<>();
+        ports.forEach(port -> byId.put(byId.size() + 1, port));
+        return byId;
+    }
+
+    /** From the start of the brokers' processes until all served. ZooKeeper ran by then, or KRaft's directories were formatted. */
+    public long startMs() {
+        return startMs;
+    }
+
+    /** The resident memory of all brokers together, in units of 1024 bytes. */
+    public long brokersResidentKb() {
+        return residentKb(cluster.brokers());
+    }
+
+    /** The same of all ZooKeeper servers. */
+    public long zooKeeperResidentKb() {
+        return residentKb(cluster.state().zooKeepers());
+    }
+
+    private long residentKb(List<NodeName> running) {
+        return running.stream()
+                .mapToLong(cluster::pidOf)
+                .map(ProcessMemory::residentKb)
+                .sum();
+    }
+
+    @Override
+    public String description() {
+        return description;
+    }
+
+    @Override
+    public String bootstrap() {
+        return cluster.bootstrap();
+    }
+
+    @Override
+    public Optional<String> zooKeeper() {
+        if (!cluster.state().hasZooKeeper()) {
+            return Optional.empty();
+        }
+        // The brokers' own connect string leads over links that may be cut.
+        return Optional.of(network.isPresent() ? cluster.state().zooKeeperConnect() : cluster.zooKeeperConnect());
+    }
+
+    @Override
+    public List<BrokerAddress> voters() {
+        return List.copyOf(voters);
+    }
+
+    @Override
+    public String kill(BrokerAddress victim) {
+        NodeName node = NodeName.broker(victim.id());
+        long pid = cluster.pidOf(node);
+        Signal.KILL.send(pid);
+        return "broker " + victim.id() + " (kill -9 " + pid + ")";
+    }
+
+    @Override
+    public String failDisk(BrokerAddress victim, String topic) {
+        NodeName node = NodeName.broker(victim.id());
+        return failedDisks
+                .fail(List.of(cluster.files().logDir(node, 1), cluster.files().logDir(node, 2)), topic)
+                .toString();
+    }
+
+    @Override
+    public OwnNodes nodes() {
+        return nodes;
+    }
+
+    @Override
+    public boolean canRestart() {
+        return true;
+    }
+
+    @Override
+    public String restart(BrokerAddress victim) {
+        NodeName node = NodeName.broker(victim.id());
+        nodes.awaitEnd(victim);
+        failedDisks.mend();
+        startNode(node);
+        return "broker " + victim.id() + " (pid " + cluster.pidOf(node) + ")";
+    }
+
+    @Override
+    public void close() {
+        cleanUp.close();
+    }
+
+    private void startNode(NodeName node) {
+        cleanUp.before(() -> cluster.start(node));
+    }
+
+    private void prepareNode(NodeName node, List<String> command) {
+        cleanUp.before(() -> cluster.prepare(node, BoundProcess.command(command)));
+    }
+
+    private void clear() {
+        cluster.kill();
+        network.ifPresent(Network::close);
+        if (!keep) {
+            directory.close();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.regent.lab.drill.system;
+
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What a drill can do to the nodes that it has started itself, and not to those of the user's cluster. Most methods return a
+ * description for the timeline.
+ *
+ * <p>One thread.
+ */
+public interface OwnNodes {
+    /** Has a broker shut down in order, without waiting for its end. */
+    String stop(BrokerAddress broker);
+
+    /** Halts a broker's process: its connections stay, and it answers nothing. */
+    String pause(BrokerAddress broker);
+
+    /** Lets a halted process go on. */
+    String resume(BrokerAddress broker);
+
+    /** Drops all that a broker and the rest of the cluster send each other, or only what it and ZooKeeper do. */
+    String cutOff(BrokerAddress broker, boolean fromZooKeeperOnly);
+
+    /** Ends {@link #cutOff}. */
+    String reconnect(BrokerAddress broker);
+
+    /** Fills a log directory of a broker. Only a restart of the broker empties it again. */
+    String fillDisk(BrokerAddress broker);
+
+    /** Whether a broker's process exists. */
+    boolean runs(BrokerAddress broker);
+
+    /** Waits for the end of a killed broker, and cuts off unflushed data of its logs as a power cut can. */
+    String cutUnflushedTails(BrokerAddress broker);
+
+    /** Waits for the end of a killed broker, and passes on the values in its log of a partition, if it has one. */
+    void readValues(BrokerAddress broker, TopicPartition partition, Consumer<byte[]> values);
+
+    /** Prepares to end a ZooKeeper session, as ZooKeeper does when it hears nothing of its client for too long. */
+    Runnable expiryOf(long session);
+
+    /** The ZooKeeper servers that {@link #killZooKeeper} takes. */
+    enum Servers {
+        LEADER,
+        FOLLOWER,
+        ALL
+    }
+
+    /** Kills the processes of ZooKeeper servers. */
+    String killZooKeeper(Servers which);
+
+    /** Starts all killed ZooKeeper servers again, and waits until they serve. */
+    String startZooKeeper();
+}

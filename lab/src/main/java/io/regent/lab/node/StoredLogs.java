@@ -1,0 +1,130 @@
+package io.regent.lab.node;
+
+import io.regent.cli.common.CommandFailure;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.record.FileLogInputStream.FileChannelRecordBatch;
+import org.apache.kafka.common.record.FileRecords;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * The logs in one log directory of a broker that does not run, Regent's or Apache Kafka's.
+ *
+ * <p>Any thread, one at a time for a directory. Errors of the file system are thrown as {@link CommandFailure}.
+ */
+public record StoredLogs(Path directory) {
+    private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
+
+    /** A checkpoint begins with its version and the number of its entries. */
+    private static final int HEADER_LINES = 2;
+
+    /** KRaft flushes its metadata log before a write counts. */
+    private static final Pattern PARTITION = Pattern.compile("(?!__cluster_metadata-).+-\\d+");
+
+    /**
+     * Leaves the logs as a power cut can: each loses the second half of the bytes after its recovery point, usually within a batch.
+     * Only the active segment is cut, as a broker flushes a segment when it rolls, which the checkpoint shows only later. Indexes
+     * and checkpoints stay, and may point beyond the end.
+     *
+     * @return the number of bytes that were cut off
+     */
+    public long cutUnflushedTails() {
+        try {
+            Map<String, Long> recoveryPoints = recoveryPoints();
+            long bytes = 0;
+            for (Path log : entries(directory)) {
+                String name = log.getFileName().toString();
+                List<Path> segments = PARTITION.matcher(name).matches() ? segments(log) : List.of();
+                if (!segments.isEmpty()) {
+                    bytes += cut(segments.getLast(), recoveryPoints.getOrDefault(name, 0L));
+                }
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new CommandFailure("cannot cut the logs in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Passes on the value of each record in the complete batches of a partition, if this directory has its log. */
+    public void readValues(TopicPartition partition, Consumer<byte[]> values) {
+        try {
+            for (Path segment : segments(directory.resolve(partition.toString()))) {
+                readBatches(
+                        segment,
+                        batch -> batch.forEach(record -> values.accept(Utils.toNullableArray(record.value()))));
+            }
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read " + partition + " in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static long cut(Path segment, long recoveryPoint) throws IOException {
+        long[] flushed = {0};
+        long[] written = {0};
+        readBatches(segment, batch -> {
+            written[0] += batch.sizeInBytes();
+            if (batch.baseOffset() < recoveryPoint) {
+                flushed[0] = written[0];
+            }
+        });
+        long lost = (written[0] - flushed[0]) / 2;
+        if (lost > 0) {
+            try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+                file.truncate(written[0] - lost);
+            }
+        }
+        return lost;
+    }
+
+    private static void readBatches(Path segment, Consumer<FileChannelRecordBatch> batches) throws IOException {
+        FileRecords records = FileRecords.open(segment.toFile(), false);
+        try {
+            records.batches().forEach(batches);
+        } catch (CorruptRecordException e) {
+            // The zeros of a preallocated segment follow its last batch.
+        } finally {
+            // close() would flush and trim the file.
+            records.closeHandlers();
+        }
+    }
+
+    /** By the name of the partition's directory. A log without an entry has never been flushed. */
+    private Map<String, Long> recoveryPoints() throws IOException {
+        Path checkpoint = directory.resolve(RECOVERY_POINTS);
+        Map<String, Long> offsets = new HashMap<>();
+        if (Files.exists(checkpoint)) {
+            Files.readAllLines(checkpoint).stream()
+                    .skip(HEADER_LINES)
+                    .map(line -> line.split(" ", -1))
+                    .forEach(entry -> offsets.put(entry[0] + "-" + entry[1], Long.parseLong(entry[2])));
+        }
+        return offsets;
+    }
+
+    private static List<Path> segments(Path log) throws IOException {
+        return entries(log).stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .toList();
+    }
+
+    /** Sorted by name; empty for anything but a directory. */
+    private static List<Path> entries(Path parent) throws IOException {
+        if (!Files.isDirectory(parent)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(parent)) {
+            return entries.sorted().toList();
+        }
+    }
+}

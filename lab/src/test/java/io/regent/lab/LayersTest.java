@@ -1,0 +1,29 @@
+package io.regent.lab;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import io.regent.testing.PackageOrder;
+
+/** Code that starts nodes does not depend on commands, and groups of commands depend on each other in one direction only. */
+@AnalyzeClasses(packages = "io.regent.lab", importOptions = DoNotIncludeTests.class)
+class LayersTest {
+
+    @ArchTest
+    static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
+        new PackageOrder(
+                        "io.regent.lab.report",
+                        "io.regent.lab.node",
+                        "io.regent.lab.drill.system",
+                        "io.regent.lab.drill.fault",
+                        "io.regent.lab.drill.transfer",
+                        "io.regent.lab.drill",
+                        "io.regent.lab.bench",
+                        "io.regent.lab.traffic",
+                        "io.regent.lab.compare",
+                        "io.regent.lab.warmup",
+                        "io.regent.lab")
+                .check(classes);
+    }
+}

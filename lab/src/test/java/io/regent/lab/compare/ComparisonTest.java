@@ -1,0 +1,107 @@
+package io.regent.lab.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.ActiveController;
+import io.regent.lab.report.Invocation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ComparisonTest {
+    private static final SystemResult REGENT = SampleComparison.system("Regent", Election.REGENT, 250, 0);
+
+    private static Stream<String> cells(Comparison comparison) {
+        return ComparisonText.lines(comparison).stream()
+                .map(line -> line.strip().replaceAll("  +", "|"));
+    }
+
+    @Test
+    void systemsStandSideBySideWithTheMediansOfEachDrill() {
+        assertThat(cells(SampleComparison.of(REGENT, SampleComparison.system("KRaft", Election.KRAFT, 11_200, 0))))
+                .containsSubsequence(
+                        "Written to|ZooKeeper|__cluster_metadata",
+                        "Its epoch|1 → 5|1 → 5",
+                        "Voters|-|1, 2, 3",
+                        "Leader epochs at the end|2 to 4|2 to 4",
+                        "One ZooKeeper server, resident|80 MB|none",
+                        "The controller is killed|125 ms|5,600 ms",
+                        "Longest wait for a write|Regent|KRaft",
+                        "The controller is killed|250 ms|11,200 ms",
+                        "The controller hangs|2,500 ms|2,500 ms");
+    }
+
+    @Test
+    void aLossFailsItAndSlownessDoesNot() {
+        assertThat(SampleComparison.of(SampleComparison.system("slow", Election.KRAFT, 99_000, 0))
+                        .passed())
+                .isTrue();
+        assertThat(SampleComparison.of(REGENT, SampleComparison.system("lossy", Election.KRAFT, 250, 1))
+                        .passed())
+                .isFalse();
+    }
+
+    @Test
+    void aSystemThatDoesNotStartIsReportedBesideTheOthers() throws IOException {
+        SystemResult broken = new SystemTrial(
+                        "KRaft",
+                        Election.KRAFT,
+                        () -> {
+                            throw new CommandFailure("broker 1 did not start");
+                        },
+                        SampleComparison.SCENARIOS,
+                        2)
+                .run(task -> {});
+        Comparison comparison = SampleComparison.of(REGENT, broken);
+
+        assertThat(comparison.passed()).isFalse();
+        assertThat(cells(comparison))
+                .contains("The controller is killed|250 ms|-", "KRaft: FAILED: broker 1 did not start");
+        assertThat(ComparisonHtml.of(comparison).text())
+                .contains("KRaft: FAILED: broker 1 did not start")
+                .doesNotContain("Nothing acknowledged");
+        assertThat(ComparisonJson.of(comparison, Invocation.of(List.of())).text())
+                .contains("\"failure\" : \"FAILED: broker 1");
+    }
+
+    @Test
+    void theEstimateFollowsThePaceSoFar() {
+        Progress progress = new Progress(
+                List.of(new Progress.Task("a", 120), new Progress.Task("b", 155), new Progress.Task("c", 25)));
+
+        assertThat(progress.line(0, Duration.ZERO)).containsSubsequence("1 of 3", "about 5 min left", "a");
+        assertThat(progress.line(1, Duration.ofMinutes(2))).contains("about 3 min left");
+        assertThat(progress.line(1, Duration.ofMinutes(6))).contains("about 6 min left");
+        assertThat(progress.line(2, Duration.ofSeconds(275))).contains("about 30 s left");
+    }
+
+    @Test
+    void eachResourceThatIsMissingIsNamed() {
+        assertThat(new Resources(8_000, Path.of("/tmp"), 8_000, true).missing()).isEmpty();
+        assertThat(new Resources(900, Path.of("/tmp"), 7, false).missing())
+                .containsExactly(
+                        "2048 MB of memory are needed, and 900 are available",
+                        "512 MB are needed in /tmp, and 7 can be written",
+                        "6 free TCP ports are needed on the loopback address");
+    }
+
+    @Test
+    void ofTheUsersClusterOnlyBrokersAreKilled() {
+        assertThat(kills(Set.of(1, 2, 3), 2)).containsExactly(Scenario.CONTROLLER_KILLED, Scenario.LEADER_KILLED);
+        assertThat(kills(Set.of(1, 2, 3), 100)).containsExactly(Scenario.LEADER_KILLED);
+        assertThatThrownBy(() -> kills(Set.of(1, 2), 2)).hasMessageContaining("3 brokers or more");
+    }
+
+    private static List<Scenario> kills(Set<Integer> brokers, int controller) {
+        return AgainstOptions.kills(
+                List.of(Scenario.values()),
+                new StoredMetadata(brokers, new ActiveController(controller, 1), new TreeMap<>(), List.of()));
+    }
+}

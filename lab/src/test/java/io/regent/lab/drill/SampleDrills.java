@@ -1,0 +1,82 @@
+package io.regent.lab.drill;
+
+import io.regent.cli.node.ActiveController;
+import io.regent.lab.drill.fault.Expectation;
+import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.system.BrokerAddress;
+import io.regent.lab.drill.transfer.TransferVerdict;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.LongStream;
+
+/** Results of drills that never ran. */
+public final class SampleDrills {
+    static final long MS = 1_000_000;
+
+    private SampleDrills() {}
+
+    /** For each partition one gap that begins with the fault. */
+    static List<List<Gap>> gaps(long... lengthsMs) {
+        return LongStream.of(lengthsMs)
+                .mapToObj(ms -> List.of(new Gap(0, ms * MS)))
+                .toList();
+    }
+
+    static Moment moment(Stage stage, long ms, int broker) {
+        return new Moment(stage, ms * MS, "broker " + broker, OptionalInt.of(broker));
+    }
+
+    /** Broker 2 is killed, broker 3 is elected after half of the wait, and partition 0 waits longest. */
+    public static RoundResult kill(long waitMs, int partitions) {
+        return round(
+                gaps(LongStream.range(0, partitions)
+                        .map(partition -> waitMs - partition)
+                        .toArray()),
+                moment(Stage.KILLED, 0, 2),
+                new Moment(Stage.NOTICED, MS, "a client"),
+                new Moment(Stage.CONTROLLER_GONE, waitMs / 2 * MS, "gone"),
+                moment(Stage.ELECTED, waitMs / 2, 3),
+                new Moment(Stage.RECOVERED, waitMs * MS, "all take writes"),
+                moment(Stage.RESTARTED, waitMs + 500, 2),
+                moment(Stage.REJOINED, waitMs + 3_000, 2));
+    }
+
+    /** Of three brokers, of which the second is the controller. */
+    static RoundResult round(List<List<Gap>> gaps, Moment... moments) {
+        return new RoundResult(
+                "kill",
+                "Kill 1 of 1: kill -9 broker 2, the controller in epoch 1",
+                List.of(1, 2, 3),
+                new Expectation(Expectation.Controller.ELECTED, true, 20_000, "its session ends"),
+                new BrokerAddress(2, "127.0.0.1", 9093),
+                new ActiveController(2, 1),
+                List.of(1),
+                List.of(moments),
+                gaps,
+                true);
+    }
+
+    /** @param rounds the one with the longest waits first */
+    public static DrillResult drill(String name, long lost, RoundResult... rounds) {
+        return new DrillResult(
+                name,
+                new Workload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false),
+                List.of(rounds),
+                rounds[0].longestGapsNanos(),
+                new Verdict(7_080, new Verdict.Unknown(0, 0), lost, 0, 0, 0, 0, List.of()),
+                7_080,
+                Optional.empty());
+    }
+
+    static DrillResult with(DrillResult drill, TransferVerdict transfers) {
+        return new DrillResult(
+                drill.cluster(),
+                drill.workload(),
+                drill.rounds(),
+                drill.longestGapsNanos(),
+                drill.verdict(),
+                drill.consumed(),
+                Optional.of(transfers));
+    }
+}

@@ -1,0 +1,65 @@
+package io.regent.lab.drill.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FailureRulesTest {
+    private static final Map<String, String> KAFKA = Map.of("zookeeper.session.timeout.ms", "18000");
+    private static final Map<String, String> KRAFT = Map.of(
+            "process.roles",
+            "broker,controller",
+            "broker.session.timeout.ms",
+            "9000",
+            "controller.quorum.fetch.timeout.ms",
+            "2000");
+
+    private static Map<String, String> regent(String... further) {
+        Map<String, String> config = new HashMap<>(KAFKA);
+        config.put("regent.failure.detection", "connection");
+        for (int i = 0; i < further.length; i += 2) {
+            config.put(further[i], further[i + 1]);
+        }
+        return config;
+    }
+
+    @Test
+    void aDeathIsNoticedLongBeforeTheSessionEndsWhereConnectionsAreWatched() {
+        assertThat(new FailureRules(regent(), 3).afterDeath(true).waitMs()).isEqualTo(5_000);
+        assertThat(new FailureRules(regent("regent.failure.detection", "session"), 3)
+                        .afterDeath(true)
+                        .waitMs())
+                .isEqualTo(25_000);
+        assertThat(new FailureRules(KAFKA, 3).afterDeath(true).waitMs()).isEqualTo(25_000);
+    }
+
+    @Test
+    void silenceCountsWhereEnoughOthersListen() {
+        Map<String, String> config = regent("regent.failure.silence.timeout.ms", "2000");
+
+        assertThat(new FailureRules(config, 3).afterSilence(true).waitMs()).isEqualTo(3_000);
+        assertThat(new FailureRules(config, 2).afterSilence(true).waitMs()).isEqualTo(25_000);
+    }
+
+    @Test
+    void heartbeatsNeedNoOthers() {
+        Map<String, String> config = regent("regent.failure.heartbeat.timeout.ms", "1500");
+        assertThat(new FailureRules(config, 2).afterSilence(false).waitMs()).isEqualTo(3_000);
+    }
+
+    @Test
+    void inKRaftModeABrokersSessionBeginsAnewWithTheNextController() {
+        FailureRules rules = new FailureRules(KRAFT, 3);
+        assertThat(rules.afterSilence(false).waitMs()).isEqualTo(14_000);
+        assertThat(rules.afterSilence(true).waitMs()).isEqualTo(16_000);
+    }
+
+    @Test
+    void withoutTheSettingsThereIsNoLimit() {
+        FailureRules rules = new FailureRules(Map.of(), 3);
+        assertThat(rules.afterDeath(true).waitMs()).isEqualTo(Expectation.NO_LIMIT);
+        assertThat(rules.undisturbed("").waitMs()).isEqualTo(Expectation.NO_LIMIT);
+    }
+}

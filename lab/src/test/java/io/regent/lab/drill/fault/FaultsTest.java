@@ -1,0 +1,298 @@
+package io.regent.lab.drill.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.lab.drill.system.BrokerAddress;
+import io.regent.lab.drill.system.ClusterUnderTest;
+import io.regent.lab.drill.system.OwnNodes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class FaultsTest {
+    private final RecordingScene scene = new RecordingScene();
+
+    /** Broker 2 of three is the victim. Each action leaves its name. */
+    private static final class RecordingScene implements Scene, ClusterUnderTest, OwnNodes {
+        private final List<String> events = new ArrayList<>();
+        private int round = 1;
+
+        @Override
+        public ClusterUnderTest cluster() {
+            return this;
+        }
+
+        @Override
+        public BrokerAddress victim() {
+            return brokers().get(1);
+        }
+
+        @Override
+        public List<BrokerAddress> brokers() {
+            return List.of(broker(1), broker(2), broker(3));
+        }
+
+        private static BrokerAddress broker(int id) {
+            return new BrokerAddress(id, "127.0.0.1", 9091 + id);
+        }
+
+        @Override
+        public String topic() {
+            return "topic";
+        }
+
+        @Override
+        public int round() {
+            return round;
+        }
+
+        @Override
+        public ZooKeeper zooKeeperSession() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void pause() {
+            events.add("pause");
+        }
+
+        @Override
+        public void sleep(long ms) {
+            events.add("sleep " + ms);
+        }
+
+        @Override
+        public void damageLogs(List<BrokerAddress> down, Runnable damage) {
+            damage.run();
+        }
+
+        @Override
+        public void startSupervised(BrokerAddress broker) {
+            events.add("supervise " + broker.id());
+        }
+
+        @Override
+        public boolean runs(BrokerAddress broker) {
+            return true;
+        }
+
+        @Override
+        public String cutUnflushedTails(BrokerAddress broker) {
+            return "damage " + broker.id();
+        }
+
+        @Override
+        public void readValues(BrokerAddress broker, TopicPartition partition, Consumer<byte[]> values) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void begin() {
+            events.clear();
+        }
+
+        @Override
+        public void mark(Stage stage, BrokerAddress broker, String text) {
+            mark(stage, text);
+        }
+
+        @Override
+        public void mark(Stage stage, String text) {
+            events.add(text);
+        }
+
+        @Override
+        public boolean await(BooleanSupplier condition) {
+            return condition.getAsBoolean();
+        }
+
+        @Override
+        public boolean awaitInSync(BrokerAddress broker) {
+            events.add("await " + broker.id());
+            return true;
+        }
+
+        @Override
+        public String description() {
+            return "a fake";
+        }
+
+        @Override
+        public String bootstrap() {
+            return "";
+        }
+
+        @Override
+        public Optional<String> zooKeeper() {
+            return Optional.empty();
+        }
+
+        @Override
+        public OwnNodes nodes() {
+            return this;
+        }
+
+        @Override
+        public String kill(BrokerAddress victim) {
+            return "kill " + victim.id();
+        }
+
+        @Override
+        public boolean canRestart() {
+            return true;
+        }
+
+        @Override
+        public String restart(BrokerAddress victim) {
+            return "start " + victim.id();
+        }
+
+        @Override
+        public String stop(BrokerAddress broker) {
+            return "stop " + broker.id();
+        }
+
+        @Override
+        public String pause(BrokerAddress broker) {
+            return "pause " + broker.id();
+        }
+
+        @Override
+        public String resume(BrokerAddress broker) {
+            return "resume " + broker.id();
+        }
+
+        @Override
+        public String cutOff(BrokerAddress broker, boolean fromZooKeeperOnly) {
+            return "cut " + broker.id() + (fromZooKeeperOnly ? " from ZooKeeper" : "");
+        }
+
+        @Override
+        public String reconnect(BrokerAddress broker) {
+            return "reconnect " + broker.id();
+        }
+
+        @Override
+        public String fillDisk(BrokerAddress broker) {
+            return "fill " + broker.id();
+        }
+
+        @Override
+        public Runnable expiryOf(long session) {
+            return () -> events.add("expire");
+        }
+
+        @Override
+        public String killZooKeeper(Servers which) {
+            return "kill " + which;
+        }
+
+        @Override
+        public String startZooKeeper() {
+            return "start ZooKeeper";
+        }
+
+        @Override
+        public void close() {
+            events.clear();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kill, kill 2, start 2; await 2",
+        "stop, stop 2, start 2; await 2",
+        "hang, pause 2, resume 2; await 2",
+        "cut, cut 2, reconnect 2; await 2",
+        "cut-zookeeper, cut 2 from ZooKeeper, reconnect 2; await 2",
+        "zookeeper, kill LEADER, start ZooKeeper; await 2",
+        "disk, fill 2, stop 2; start 2; await 2",
+    })
+    void eachFaultIsUndone(String name, String done, String undone) {
+        Fault fault = Faults.named(name);
+        fault.strike(scene);
+        assertThat(scene.events).containsExactly(done);
+        scene.events.clear();
+
+        assertThat(fault.undo(scene)).isTrue();
+        assertThat(String.join("; ", scene.events)).isEqualTo(undone);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 0, 1, kill 2; damage 2; supervise 2; await 2",
+        "2, 0, 2, kill 3; kill 2; damage 3; damage 2; supervise 3; supervise 2; await 3; await 2",
+        "2, 500, 1, kill 3; sleep 500; kill 2; damage 2; supervise 3; supervise 2; await 3; await 2",
+    })
+    void aPowerCutHitsTheVictimLastAndStartsAllBrokersAtOnce(int victims, int staggerMs, int damaged, String events) {
+        Fault fault = new PowerCut(victims, staggerMs, damaged);
+        fault.strike(scene);
+
+        assertThat(fault.undo(scene)).isTrue();
+        assertThat(String.join("; ", scene.events)).isEqualTo(events);
+    }
+
+    @Test
+    void allBrokersRestartOneAfterTheOtherTheControllerLast() {
+        new RollingRestart().strike(scene);
+        assertThat(scene.events)
+                .containsExactly(
+                        "stop 1", "start 1", "await 1", "pause", "stop 3", "start 3", "await 3", "pause", "stop 2",
+                        "start 2", "await 2");
+    }
+
+    @Test
+    void zooKeeperLosesItsLeaderThenAFollowerThenAllServers() {
+        for (scene.round = 1; scene.round <= 4; scene.round++) {
+            new LostZooKeeper().strike(scene);
+        }
+        assertThat(scene.events).containsExactly("kill LEADER", "kill FOLLOWER", "kill ALL", "kill LEADER");
+    }
+
+    static List<Fault> all() {
+        return Faults.all();
+    }
+
+    @ParameterizedTest
+    @MethodSource("all")
+    void eachFaultSaysWhatShouldHappenAndWhy(Fault fault) {
+        Situation before = new Situation(
+                new FailureRules(
+                        Map.of("regent.failure.detection", "connection", "zookeeper.session.timeout.ms", "18000"), 4),
+                true,
+                1);
+        Expectation expected = fault.expected(before);
+
+        assertThat(expected.text()).contains("no partition waits longer than");
+        assertThat(expected.rule()).isNotBlank();
+        assertThat(Faults.named(fault.name())).isEqualTo(fault);
+    }
+
+    @Test
+    void theControllerMustStayUnlessTheFullDiskIsItsOwn() {
+        FailureRules rules = new FailureRules(Map.of(), 3);
+        Expectation ofController = new FullDisk().expected(new Situation(rules, true, 1));
+        Expectation ofAnother = new FullDisk().expected(new Situation(rules, false, 1));
+
+        assertThat(ofController.differences(0, true)).isEmpty();
+        assertThat(ofAnother.differences(0, true)).containsExactly("the controller did not stay");
+    }
+
+    @Test
+    void aReplicaMovesToABrokerThatHasNone() {
+        assertThat(ReplicaMoves.moved(List.of(3, 1, 2), List.of(1, 2, 3, 4))).containsExactly(3, 1, 4);
+        assertThatThrownBy(() -> ReplicaMoves.moved(List.of(3, 1, 2), List.of(1, 2, 3)))
+                .isInstanceOf(CommandFailure.class);
+    }
+}

@@ -109,7 +109,7 @@ record ClusterAccess(
     /** Why a node cannot take part in a cluster whose {@code /controller} is a KRaft controller. */
     static String ledByKRaft(int controllerId) {
         return "KRaft controller " + controllerId + " leads this cluster, which is being migrated to KRaft or has been."
-                + " Regent takes no part in that; docs/leaving.md says how to go back";
+                + " Regent takes no part in that; docs/guide/leaving.md says how to go back";
     }
 
     /** Whether ZooKeeper can be reached now. */

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A cluster of Apache Kafka 3.9.2 and one of Regent get the same requests, and differ only as {@code docs/conformance.md} says.
+ * A cluster of Apache Kafka 3.9.2 and one of Regent get the same requests, and differ only as {@code docs/reference/conformance.md} says.
  * The tests run in order, as the MBeans show what the scripts have done.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -86,8 +86,8 @@ class ConformanceIT {
 
     @BeforeAll
     static void startClusters() throws Exception {
-        known = new KnownDifferences(
-                Files.readAllLines(Path.of(System.getProperty("regent.home", ".."), "docs", "conformance.md")));
+        known = new KnownDifferences(Files.readAllLines(
+                Path.of(System.getProperty("regent.home", ".."), "docs", "reference", "conformance.md")));
         try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
             Future<?> started =
                     beside.submit(() -> kafka = Side.start(new MixedLauncher().kafka("kafka-3.9", 1, 2, 3)));

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * Apache Kafka's own migration of a cluster from ZooKeeper to KRaft (KIP-866), by the steps of docs/leaving.md and with one KRaft
+ * Apache Kafka's own migration of a cluster from ZooKeeper to KRaft (KIP-866), by the steps of docs/guide/leaving.md and with one KRaft
  * controller.
  *
  * <p>One thread. {@link #close} kills the controller.

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Regent's nodes are replaced by Apache Kafka 3.9, which then migrates to KRaft, step by step as docs/leaving.md says. */
+/** Regent's nodes are replaced by Apache Kafka 3.9, which then migrates to KRaft, step by step as docs/guide/leaving.md says. */
 class LeaveForKRaftIT {
 
     private static final List<Integer> BROKERS = List.of(1, 2);

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the tests and scenarios named in {@code docs/scenarios.md} exist. */
+/** Checks that the tests and scenarios named in {@code docs/development/scenarios.md} exist. */
 class ScenarioTableTest {
 
     private static final Pattern METHOD = Pattern.compile("`(\\w+)#(\\w+)`");
@@ -43,7 +43,7 @@ class ScenarioTableTest {
 
     @Test
     void everyTestAndScenarioThatTheTableNamesIsThere() throws IOException {
-        String table = Files.readString(home().resolve("docs/scenarios.md"));
+        String table = Files.readString(home().resolve("docs/development/scenarios.md"));
         Map<String, String> tests = tests();
         List<String> missing = new ArrayList<>();
         int named = 0;
@@ -64,7 +64,7 @@ class ScenarioTableTest {
     /** A row without a test is no evidence. */
     @Test
     void everyRowNamesATest() throws IOException {
-        assertThat(Files.readAllLines(home().resolve("docs/scenarios.md")).stream()
+        assertThat(Files.readAllLines(home().resolve("docs/development/scenarios.md")).stream()
                         .filter(line -> line.startsWith("| ") && !line.endsWith("| shown by |")))
                 .isNotEmpty()
                 .allMatch(line ->

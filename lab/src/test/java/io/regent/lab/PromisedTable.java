@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Tables of the commands, options and JSON fields of commit 1b3762d, which {@code docs/compatibility.md} promises to keep. If a
+ * Tables of the commands, options and JSON fields of commit 1b3762d, which {@code docs/reference/compatibility.md} promises to keep. If a
  * test fails, change the product, not the table.
  */
 public final class PromisedTable {

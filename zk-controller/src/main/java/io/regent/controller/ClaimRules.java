@@ -5,7 +5,7 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import java.util.function.IntPredicate;
 
-/** How the {@link LeaderClaims} of a partition change. The reasons are in {@code docs/decisions/eligible-replicas.md}. Pure. */
+/** How the {@link LeaderClaims} of a partition change. The reasons are in {@code docs/design/decisions/eligible-replicas.md}. Pure. */
 final class ClaimRules {
 
     private ClaimRules() {}

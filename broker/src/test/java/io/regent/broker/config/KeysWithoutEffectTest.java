@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class KeysWithoutEffectTest {
     @Test
     void theManualHasTheSameList() throws IOException {
-        List<String> manual = Files.readAllLines(Path.of("..", "docs", "keys.md"));
+        List<String> manual = Files.readAllLines(Path.of("..", "docs", "reference", "keys.md"));
         assertThat(KeysWithoutEffect.GROUPS)
                 .map(group -> "| `" + String.join("`, `", group.keys()) + "` | " + group.reason() + " |")
                 .isSubsetOf(manual);

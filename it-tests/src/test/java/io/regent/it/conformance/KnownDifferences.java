@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The tables of differences in {@code docs/conformance.md}. It remembers which rows were needed. One thread. */
+/** The tables of differences in {@code docs/reference/conformance.md}. It remembers which rows were needed. One thread. */
 public final class KnownDifferences {
     private static final Pattern QUOTED = Pattern.compile("`([^`]*)`");
 

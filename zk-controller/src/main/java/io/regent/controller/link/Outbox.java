@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
 
 /**
  * Queues what is to be sent to one registration of a broker, and decides the order of the requests, by the rules in
- * {@code docs/decisions/order-of-requests.md}. Keeps only the newest state of each partition, so its size is bounded by their number.
+ * {@code docs/design/decisions/order-of-requests.md}. Keeps only the newest state of each partition, so its size is bounded by their number.
  *
  * <p>LeaderAndIsr, UpdateMetadata and StopReplica alternate, so that a long series of one does not block the others. But a LeaderAndIsr
  * waits for the metadata that the broker needs to apply it. It is split only if the broker could not accept it whole, because a Kafka

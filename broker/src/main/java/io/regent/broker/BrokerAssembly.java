@@ -415,7 +415,7 @@ final class BrokerAssembly {
         BrokerApis apis = new BrokerApis(
                 dynamicConfig,
                 new BrokerApis.Identity(brokerId, cluster.clusterId()),
-                new BrokerApis.Storage(
+                new BrokerApis.Components(
                         logs,
                         replicas,
                         groups,

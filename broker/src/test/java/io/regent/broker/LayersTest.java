@@ -19,6 +19,7 @@ class LayersTest {
                         "io.regent.broker.config",
                         "io.regent.broker.plugin",
                         "io.regent.broker.metadata",
+                        "io.regent.broker.log.batch",
                         "io.regent.broker.log",
                         "io.regent.broker.log.directory",
                         "io.regent.broker.log.cleaner",
@@ -29,6 +30,9 @@ class LayersTest {
                         "io.regent.broker.replica.control",
                         "io.regent.broker.group",
                         "io.regent.broker.txn",
+                        "io.regent.broker.network.transport",
+                        "io.regent.broker.network.memory",
+                        "io.regent.broker.network.decode",
                         "io.regent.broker.network",
                         "io.regent.broker.quota",
                         "io.regent.broker.api.routing",
@@ -64,7 +68,7 @@ class LayersTest {
             .that()
             .resideInAPackage("io.regent.broker..")
             .and()
-            .resideOutsideOfPackage("io.regent.broker.network")
+            .resideOutsideOfPackage("io.regent.broker.network..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");

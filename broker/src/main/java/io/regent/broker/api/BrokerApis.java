@@ -77,7 +77,7 @@ public final class BrokerApis implements AutoCloseable {
     public record Identity(int brokerId, String clusterId) {}
 
     /** The parts of this broker that serve requests: logs, replicas, coordinators and metadata. */
-    public record Storage(
+    public record Components(
             LogManager logs,
             ReplicaManager replicas,
             LocalGroupCoordinator groups,
@@ -102,7 +102,7 @@ public final class BrokerApis implements AutoCloseable {
     private final BrokerLoggers loggers;
     private final Policies policies;
     private final Identity identity;
-    private final Storage storage;
+    private final Components components;
     private final LocalController controller;
     private final Remote remote;
     private final FetchSessions sessions;
@@ -111,7 +111,7 @@ public final class BrokerApis implements AutoCloseable {
     public BrokerApis(
             DynamicConfig config,
             Identity identity,
-            Storage storage,
+            Components components,
             LocalController controller,
             Remote remote,
             BrokerLoggers loggers,
@@ -121,14 +121,14 @@ public final class BrokerApis implements AutoCloseable {
         this.loggers = loggers;
         this.policies = policies;
         this.identity = identity;
-        this.storage = storage;
+        this.components = components;
         this.controller = ControllerWithPolicy.of(controller, policies);
         this.remote = remote;
         this.sessions = new FetchSessions(
                 this.config.getInt(ServerConfigs.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS_CONFIG), Time.SYSTEM);
         this.fetch = new FetchHandler(
-                storage.replicas(),
-                storage.metadata(),
+                components.replicas(),
+                components.metadata(),
                 sessions,
                 this.config.getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG));
     }
@@ -145,12 +145,12 @@ public final class BrokerApis implements AutoCloseable {
     }
 
     private void registerData(ApiRouter.Builder router) {
-        ReplicaManager replicas = storage.replicas();
-        MetadataCache metadata = storage.metadata();
+        ReplicaManager replicas = components.replicas();
+        MetadataCache metadata = components.metadata();
         router.register(
                         ApiKeys.PRODUCE,
                         new ProduceHandler(
-                                replicas, metadata, storage.transactions().verifier()))
+                                replicas, metadata, components.transactions().verifier()))
                 .register(ApiKeys.FETCH, fetch)
                 .register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(replicas.offsets()))
                 .register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(replicas.offsets()))
@@ -158,36 +158,36 @@ public final class BrokerApis implements AutoCloseable {
     }
 
     private void registerTransactions(ApiRouter.Builder router) {
-        TransactionCoordinator transactions = storage.transactions();
+        TransactionCoordinator transactions = components.transactions();
         TransactionRequests requests = transactions.requests();
-        GroupRequests groups = storage.groups().requests();
+        GroupRequests groups = components.groups().requests();
         router.register(
                         ApiKeys.INIT_PRODUCER_ID,
                         new WhileConnected(new InitProducerIdHandler(transactions.producerIds(), requests)))
                 .register(
                         ApiKeys.TXN_OFFSET_COMMIT,
                         new WhileConnected(
-                                new TxnOffsetCommitHandler(groups, transactions.verifier(), storage.metadata())));
-        new TransactionHandler(requests, groups, storage.metadata()).register(router);
+                                new TxnOffsetCommitHandler(groups, transactions.verifier(), components.metadata())));
+        new TransactionHandler(requests, groups, components.metadata()).register(router);
         new TransactionAdminHandler(requests, transactions.markers()).register(router);
     }
 
     private void registerGroups(ApiRouter.Builder router) {
-        GroupRequests groups = storage.groups().requests();
-        MetadataCache metadata = storage.metadata();
+        GroupRequests groups = components.groups().requests();
+        MetadataCache metadata = components.metadata();
         AutoTopicCreation creation = new AutoTopicCreation(
                 new AutoCreatedTopics(config, groups.topicConfigs()), controller, remote::createTopics);
         new MetadataHandler(
                         identity.clusterId(),
                         metadata,
-                        storage.unannounced(),
+                        components.unannounced(),
                         controller,
                         config.getBoolean(ServerLogConfigs.AUTO_CREATE_TOPICS_ENABLE_CONFIG),
                         creation)
                 .register(router);
         router.register(
                 ApiKeys.FIND_COORDINATOR,
-                new FindCoordinatorHandler(groups, storage.transactions().requests(), metadata, creation));
+                new FindCoordinatorHandler(groups, components.transactions().requests(), metadata, creation));
         new GroupMembershipHandler(groups).register(router);
         int maxMetadataLength = config.getInt(GroupCoordinatorConfig.OFFSET_METADATA_MAX_SIZE_CONFIG);
         ZooKeeperOffsetsHandler old =
@@ -197,8 +197,8 @@ public final class BrokerApis implements AutoCloseable {
     }
 
     private void registerAdmin(ApiRouter.Builder router) {
-        MetadataCache metadata = storage.metadata();
-        TopicConfigs topics = new TopicConfigs(storage.logs()::settings);
+        MetadataCache metadata = components.metadata();
+        TopicConfigs topics = new TopicConfigs(components.logs()::settings);
         ConfigEntries entries = new ConfigEntries(dynamicConfig, topics);
         ConfigAlterations alterations =
                 new ConfigAlterations(identity.brokerId(), metadata, remote.configs(), dynamicConfig, topics, policies);
@@ -222,17 +222,17 @@ public final class BrokerApis implements AutoCloseable {
                         new DescribeConfigsHandler(identity.brokerId(), metadata, remote.configs(), entries, loggers))
                 .register(
                         ApiKeys.ALTER_REPLICA_LOG_DIRS,
-                        new AlterReplicaLogDirsHandler(storage.replicas().logDirMover()))
-                .register(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(storage.logs()))
+                        new AlterReplicaLogDirsHandler(components.replicas().logDirMover()))
+                .register(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(components.logs()))
                 .register(
                         ApiKeys.DESCRIBE_PRODUCERS,
-                        new DescribeProducersHandler(storage.replicas().partitions()))
+                        new DescribeProducersHandler(components.replicas().partitions()))
                 .register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
         DisabledApis.register(router);
     }
 
     private void registerBrokers(ApiRouter.Builder router) {
-        new ControlRequestHandler(storage.replicas()).register(router);
+        new ControlRequestHandler(components.replicas()).register(router);
         router.register(ApiKeys.CONTROLLED_SHUTDOWN, new ControlledShutdownHandler(controller))
                 .register(ApiKeys.ALTER_PARTITION, new AlterPartitionHandler(controller))
                 .register(ApiKeys.ALLOCATE_PRODUCER_IDS, new AllocateProducerIdsHandler(controller));

@@ -1,5 +1,10 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.batch.BatchChecks;
+import io.regent.broker.log.batch.DecompressionBuffers;
+import io.regent.broker.log.batch.FetchedRecordsSplitter;
+import io.regent.broker.log.batch.IndexRoom;
+import io.regent.broker.log.batch.UnreadableRecords;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,5 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.batch.AppendFailure;
+import io.regent.broker.log.batch.BatchChecks;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.batch.IndexRoom;
 import java.io.File;
 import java.io.IOException;
 import org.apache.kafka.common.record.FileRecords;

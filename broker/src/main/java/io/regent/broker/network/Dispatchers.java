@@ -1,5 +1,7 @@
 package io.regent.broker.network;
 
+import io.regent.broker.network.memory.ReadAhead;
+import io.regent.broker.network.memory.RequestMemory;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import io.regent.broker.network.memory.RequestMemory;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -8,6 +8,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.regent.broker.network.transport.SocketTransport;
 import io.regent.controller.threads.EssentialThreads;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import io.regent.broker.network.decode.RequestSanityCheck;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;

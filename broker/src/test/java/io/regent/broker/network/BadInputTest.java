@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,6 +3,7 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.regent.broker.network.decode.RequestSanityCheck;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;

@@ -3,6 +3,8 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.network.memory.RequestMemory;
+import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

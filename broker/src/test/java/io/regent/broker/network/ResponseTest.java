@@ -3,6 +3,7 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.network.transport.SocketTransport;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,6 +3,8 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.network.memory.SlowTransfers;
+import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

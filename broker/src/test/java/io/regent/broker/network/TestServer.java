@@ -2,6 +2,8 @@ package io.regent.broker.network;
 
 import io.netty.channel.epoll.Epoll;
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.network.memory.SlowTransfers;
+import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.network.TrafficLimits.ServedRequest;
+import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.regent.broker.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.regent.broker.log.cleaner;
 
-import io.regent.broker.log.DecompressionBuffers;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.SegmentFiles;
+import io.regent.broker.log.batch.DecompressionBuffers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.regent.broker.replica.serving;
 
-import io.regent.broker.log.AppendFailure;
+import io.regent.broker.log.batch.AppendFailure;
 import io.regent.broker.replica.DelayedOperations;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;

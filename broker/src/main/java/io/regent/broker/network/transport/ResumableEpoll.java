@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.transport;
 
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;

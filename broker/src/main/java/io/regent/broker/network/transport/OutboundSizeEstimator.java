@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.FileRegion;
@@ -10,8 +10,8 @@ import io.netty.channel.MessageSizeEstimator;
  * <p>Stateless. Netty's default counts them as 0, since they take no memory. Counting them keeps the broker from
  * building further responses for a peer that has not read the last one.
  */
-final class OutboundSizeEstimator implements MessageSizeEstimator, MessageSizeEstimator.Handle {
-    static final OutboundSizeEstimator ESTIMATOR = new OutboundSizeEstimator();
+public final class OutboundSizeEstimator implements MessageSizeEstimator, MessageSizeEstimator.Handle {
+    public static final OutboundSizeEstimator ESTIMATOR = new OutboundSizeEstimator();
 
     private OutboundSizeEstimator() {}
 

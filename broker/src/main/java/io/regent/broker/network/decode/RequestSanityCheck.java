@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.decode;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.apache.kafka.common.utils.ByteUtils;
  *
  * <p>The checks take linear time, and leave the buffers' positions alone.
  */
-final class RequestSanityCheck {
+public final class RequestSanityCheck {
     /** No version of the protocol has a tagged field in its header yet. */
     static final int MAX_HEADER_TAGS = 16;
 
@@ -72,7 +72,7 @@ final class RequestSanityCheck {
     }
 
     /** @throws InvalidRequestException when the frame's header is one that no client sends to a broker */
-    static void checkHeader(ByteBuffer frame) {
+    public static void checkHeader(ByteBuffer frame) {
         ByteBuffer in = frame.duplicate();
         if (in.remaining() < Short.BYTES * 3 + Integer.BYTES) {
             return;
@@ -107,7 +107,7 @@ final class RequestSanityCheck {
      * @return how many entries they have; 0 where they need not be counted
      * @throws RuntimeException when there are too many, their names are too much alike, or they cannot be read
      */
-    static int checkBody(RequestHeader header, boolean interBrokerListener, ByteBuffer body, long heapBytes) {
+    public static int checkBody(RequestHeader header, boolean interBrokerListener, ByteBuffer body, long heapBytes) {
         ApiKeys key = header.apiKey();
         boolean harmless = NamedLists.of(key).isEmpty()
                 ? body.remaining() < CHECKED_FROM_BYTES || (key.clusterAction && interBrokerListener)

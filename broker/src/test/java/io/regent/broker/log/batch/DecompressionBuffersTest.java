@@ -1,4 +1,4 @@
-package io.regent.broker.log;
+package io.regent.broker.log.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -13,14 +13,14 @@ import java.util.function.IntSupplier;
  * <p>Switching auto-read off is not enough: once the peer has closed, Netty's native transport reads the socket to its
  * end regardless. With this limit the bytes stay in the kernel until the connection can take them.
  */
-final class LimitedReads extends AdaptiveRecvByteBufAllocator {
+public final class LimitedReads extends AdaptiveRecvByteBufAllocator {
     /** Reads from one socket before the next one has its turn; Netty's default for sockets. */
     private static final int MAX_READS_IN_A_ROW = 16;
 
     private final IntSupplier maxBytes;
 
     /** @param maxBytes called before each read; whoever returns 0 must have switched auto-read off */
-    LimitedReads(IntSupplier maxBytes) {
+    public LimitedReads(IntSupplier maxBytes) {
         this.maxBytes = maxBytes;
         maxMessagesPerRead(MAX_READS_IN_A_ROW);
     }

@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.transport;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  * Fires an {@link IdleStateEvent} when no byte has moved for {@code connections.max.idle.ms}; never if that is not
  * positive. A peer that stops reading in the middle of a response is noticed within twice that time.
  */
-final class IdleTimeout extends IdleStateHandler {
-    IdleTimeout(long maxIdleMs) {
+public final class IdleTimeout extends IdleStateHandler {
+    public IdleTimeout(long maxIdleMs) {
         super(true, 0, 0, maxIdleMs, TimeUnit.MILLISECONDS);
     }
 

@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.memory;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Incomplete requests do not count here but in {@link SlowTransfers}: so all of this memory is released without a further
  * read, and waiting for it cannot deadlock.
  */
-final class RequestMemory {
+public final class RequestMemory {
     /** A connection that waits for memory. */
     interface Waiter {
         /**
@@ -34,7 +34,7 @@ final class RequestMemory {
     /** The sizes of the requests that have their turn. Only as many waiters are woken as fit into the free memory. */
     private long promisedBytes;
 
-    RequestMemory(long limitBytes) {
+    public RequestMemory(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
@@ -42,11 +42,11 @@ final class RequestMemory {
         return held.get() >= limitBytes;
     }
 
-    void hold(int bytes) {
+    public void hold(int bytes) {
         held.addAndGet(bytes);
     }
 
-    void release(int bytes) {
+    public void release(int bytes) {
         held.addAndGet(-bytes);
         if (contended) {
             beginTurns();
@@ -77,7 +77,7 @@ final class RequestMemory {
         contended = !waiting.isEmpty();
     }
 
-    long heldBytes() {
+    public long heldBytes() {
         return held.get();
     }
 }

@@ -1,5 +1,6 @@
-package io.regent.broker.log;
+package io.regent.broker.log.batch;
 
+import io.regent.broker.log.PartitionLog;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ProduceResponse.RecordError;

@@ -1,4 +1,4 @@
-package io.regent.broker.log;
+package io.regent.broker.log.batch;
 
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Decides whether a failed validation was caused by the records, or by this broker. Pure functions. */
-final class UnreadableRecords {
+public final class UnreadableRecords {
     /** What decoders throw on invalid bytes. */
     private static final List<Class<? extends Exception>> OF_BAD_BYTES = List.of(
             IOException.class,
@@ -24,13 +24,13 @@ final class UnreadableRecords {
      * An Error among the causes means that a codec could not be loaded, or that memory is short, and not that the
      * records are invalid.
      */
-    static boolean areCauseOf(Throwable failure) {
+    public static boolean areCauseOf(Throwable failure) {
         List<Throwable> chain = chain(failure);
         return chain.stream().noneMatch(Error.class::isInstance)
                 && chain.stream().anyMatch(cause -> OF_BAD_BYTES.stream().anyMatch(type -> type.isInstance(cause)));
     }
 
-    static Throwable rootCause(Throwable failure) {
+    public static Throwable rootCause(Throwable failure) {
         return chain(failure).getLast();
     }
 

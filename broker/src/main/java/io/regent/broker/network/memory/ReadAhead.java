@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.memory;
 
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -9,33 +9,33 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Any thread may call it. Nobody waits for this memory: at the limit, reads stop at the end of a request, which only
  * takes more system calls.
  */
-final class ReadAhead {
+public final class ReadAhead {
     /**
      * What each connection may hold beyond all limits, once as unread bytes and once as requests. It is less than the
      * connection itself costs, and fits a heartbeat or the first request of a broker.
      */
-    static final int ALWAYS_ALLOWED_BYTES = 1024;
+    public static final int ALWAYS_ALLOWED_BYTES = 1024;
 
     private final long limitBytes;
     private final AtomicLong held = new AtomicLong();
 
-    ReadAhead(long limitBytes) {
+    public ReadAhead(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
     /** @param missingBytes what the connection's incomplete request lacks; 0 between requests */
-    int maxReadBytes(int missingBytes) {
+    public int maxReadBytes(int missingBytes) {
         return held.get() < limitBytes ? Integer.MAX_VALUE : Math.max(missingBytes, ALWAYS_ALLOWED_BYTES);
     }
 
     /** @param bytes negative to release them */
-    void add(int bytes) {
+    public void add(int bytes) {
         if (bytes != 0) {
             held.addAndGet(bytes);
         }
     }
 
-    long heldBytes() {
+    public long heldBytes() {
         return held.get();
     }
 }

@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.transport;
 
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
@@ -11,11 +11,12 @@ import java.util.function.Supplier;
 /**
  * Netty's transport: native epoll where there is one, else the JDK's NIO. Immutable.
  */
-record SocketTransport(String name, Supplier<IoHandlerFactory> ioHandlers, Supplier<ServerChannel> serverChannel) {
+public record SocketTransport(
+        String name, Supplier<IoHandlerFactory> ioHandlers, Supplier<ServerChannel> serverChannel) {
     static final SocketTransport NIO =
             new SocketTransport("nio", NioIoHandler::newFactory, NioServerSocketChannel::new);
 
-    static SocketTransport preferred() {
+    public static SocketTransport preferred() {
         return Epoll.isAvailable() ? epoll() : NIO;
     }
 

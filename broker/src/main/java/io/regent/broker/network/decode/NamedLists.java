@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.decode;
 
 import java.util.Arrays;
 import java.util.Map;

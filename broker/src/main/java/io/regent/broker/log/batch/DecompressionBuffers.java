@@ -1,4 +1,4 @@
-package io.regent.broker.log;
+package io.regent.broker.log.batch;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.decode;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * long as they are referenced. Until it is complete, its bytes are kept in blocks of at most twice their
  * number, so a client cannot make the broker allocate memory by announcing a large size.
  */
-final class FrameAssembler {
+public final class FrameAssembler {
     private static final int SIZE_BYTES = Integer.BYTES;
     /** One socket read. Blocks are outside the heap, where those of slow clients would make each collection long. */
     private static final int BLOCK_BYTES = 64 * 1024;
@@ -33,7 +33,7 @@ final class FrameAssembler {
     private int filled;
     private int tinyPieces;
 
-    FrameAssembler(int maxFrameBytes) {
+    public FrameAssembler(int maxFrameBytes) {
         this.maxFrameBytes = maxFrameBytes;
     }
 
@@ -43,7 +43,7 @@ final class FrameAssembler {
      * @return the frame without its size, or null when more bytes are needed
      * @throws InvalidReceiveException when the size is invalid; the stream cannot be read any further
      */
-    ByteBuffer next(ByteBuf in) {
+    public ByteBuffer next(ByteBuf in) {
         tinyPieces = in.readableBytes() < TINY_PIECE_BYTES ? tinyPieces + 1 : 0;
         if (sizeBytesSeen < SIZE_BYTES && !readSize(in)) {
             return null;
@@ -60,7 +60,7 @@ final class FrameAssembler {
     }
 
     /** Frees the unfinished frame; required when the connection closes. */
-    void discard() {
+    public void discard() {
         sizeBytesSeen = 0;
         size = 0;
         blocks.forEach(ByteBuf::release);
@@ -71,7 +71,7 @@ final class FrameAssembler {
     }
 
     /** How many frames begin in these bytes, up to {@code max}. It consumes nothing. */
-    static int framesIn(ByteBuf in, int max) {
+    public static int framesIn(ByteBuf in, int max) {
         int frames = 0;
         for (long at = in.readerIndex(); frames < max && at + SIZE_BYTES <= in.writerIndex(); frames++) {
             at += SIZE_BYTES + in.getUnsignedInt((int) at);
@@ -80,17 +80,17 @@ final class FrameAssembler {
     }
 
     /** Memory that the unfinished frame takes. */
-    int bufferedBytes() {
+    public int bufferedBytes() {
         return bufferedBytes;
     }
 
     /** The size that the unfinished frame will have. */
-    int announcedBytes() {
+    public int announcedBytes() {
         return size;
     }
 
     /** How many bytes the unfinished frame lacks; 0 until its size is known. */
-    int missingBytes() {
+    public int missingBytes() {
         return sizeBytesSeen < SIZE_BYTES ? 0 : size - filled;
     }
 
@@ -100,7 +100,7 @@ final class FrameAssembler {
      *
      * @throws InvalidReceiveException when the size is invalid
      */
-    Optional<ApiKeys> apiKey(ByteBuf in) {
+    public Optional<ApiKeys> apiKey(ByteBuf in) {
         if (!readSize(in) || filled + in.readableBytes() < Short.BYTES) {
             return Optional.empty();
         }
@@ -115,7 +115,7 @@ final class FrameAssembler {
     }
 
     /** Whether the unfinished frame arrives a few bytes at a time. */
-    boolean trickles() {
+    public boolean trickles() {
         return tinyPieces > MAX_TINY_PIECES;
     }
 

@@ -1,4 +1,4 @@
-package io.regent.broker.log;
+package io.regent.broker.log.batch;
 
 import java.util.List;
 import java.util.OptionalInt;
@@ -20,13 +20,13 @@ import org.apache.kafka.storage.internals.log.LogValidator;
  * Checks the batch headers of records that arrive, before the log's lock is taken: lengths, checksums, codec, order.
  * Stateless; any thread may call it. It never changes the records and never looks into a compressed batch.
  */
-final class BatchChecks {
-    static final long UNKNOWN_OFFSET = -1L;
+public final class BatchChecks {
+    public static final long UNKNOWN_OFFSET = -1L;
 
     private final TopicPartition topicPartition;
     private final LogValidator.MetricsRecorder refusals;
 
-    BatchChecks(TopicPartition topicPartition, LogValidator.MetricsRecorder refusals) {
+    public BatchChecks(TopicPartition topicPartition, LogValidator.MetricsRecorder refusals) {
         this.topicPartition = topicPartition;
         this.refusals = refusals;
     }
@@ -38,7 +38,8 @@ final class BatchChecks {
      * @throws InvalidRecordException when a client sends no batch, or a base offset other than 0
      * @throws RecordTooLargeException when a batch is longer than {@code maxMessageSize} bytes
      */
-    LogAppendInfo forLeader(MemoryRecords records, AppendOrigin origin, int maxMessageSize, long logStartOffset) {
+    public LogAppendInfo forLeader(
+            MemoryRecords records, AppendOrigin origin, int maxMessageSize, long logStartOffset) {
         Summary summary = new Summary();
         for (MutableRecordBatch batch : records.batches()) {
             if (origin == AppendOrigin.CLIENT
@@ -65,7 +66,7 @@ final class BatchChecks {
      *
      * @throws CorruptRecordException on a bad checksum, length, magic or codec, or offsets that do not rise
      */
-    LogAppendInfo forFollower(MemoryRecords records, long logStartOffset) {
+    public LogAppendInfo forFollower(MemoryRecords records, long logStartOffset) {
         Summary summary = new Summary();
         for (MutableRecordBatch batch : records.batches()) {
             requireIntact(batch);
@@ -79,7 +80,7 @@ final class BatchChecks {
     }
 
     /** The append info of batches that were checked already. */
-    static LogAppendInfo summarize(MemoryRecords records, long logStartOffset) {
+    public static LogAppendInfo summarize(MemoryRecords records, long logStartOffset) {
         Summary summary = new Summary();
         for (MutableRecordBatch batch : records.batches()) {
             summary.add(batch, batch.compressionType());
@@ -105,7 +106,7 @@ final class BatchChecks {
     }
 
     /** Drops an incomplete batch at the end, which a fetch with a byte limit may return. */
-    static MemoryRecords trimmed(MemoryRecords records, int validBytes) {
+    public static MemoryRecords trimmed(MemoryRecords records, int validBytes) {
         if (validBytes == records.sizeInBytes()) {
             return records;
         }

@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.memory;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,9 +15,9 @@ import java.util.Set;
  *
  * <p>Any event loop may call it. Over the limit, connections are dropped, those of brokers last.
  */
-final class SlowTransfers {
+public final class SlowTransfers {
     /** The connection that a transfer belongs to. Called from any event loop; it must not block. */
-    interface Holder {
+    public interface Holder {
         boolean isOfBroker();
 
         long openedNs();
@@ -27,7 +27,7 @@ final class SlowTransfers {
     }
 
     /** Less is not worth counting: about what a connection costs anyway. */
-    static final int COUNTED_FROM_BYTES = 4096;
+    public static final int COUNTED_FROM_BYTES = 4096;
 
     private final long limitBytes;
     /** Oldest first. */
@@ -41,17 +41,17 @@ final class SlowTransfers {
 
     private volatile long totalBytes;
 
-    SlowTransfers(long limitBytes) {
+    public SlowTransfers(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
     /** From a third of the limit, large requests are read in turns: side by side they would exceed it, however healthy. */
-    boolean isCrowded() {
+    public boolean isCrowded() {
         return totalBytes > limitBytes / 3;
     }
 
     /** Sets what a connection holds. Its transfer begins with the first call. */
-    synchronized void hold(Holder holder, long bytes) {
+    public synchronized void hold(Holder holder, long bytes) {
         if (leaving.contains(holder) || holder.equals(oversized)) {
             return;
         }
@@ -104,7 +104,7 @@ final class SlowTransfers {
     }
 
     /** The connection's transfer has ended. */
-    synchronized void release(Holder holder) {
+    public synchronized void release(Holder holder) {
         leaving.remove(holder);
         if (holder.equals(oversized)) {
             oversized = null;

@@ -1,4 +1,4 @@
-package io.regent.broker.log;
+package io.regent.broker.log.batch;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,11 +12,11 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * segment.bytes, as the leader's segments may be older than that setting, and more batches than a small index has
  * entries for. Pure functions.
  */
-final class FetchedRecordsSplitter {
+public final class FetchedRecordsSplitter {
     private FetchedRecordsSplitter() {}
 
     /** The records in order; a batch that is too long by itself is a piece of its own. */
-    static List<MemoryRecords> of(MemoryRecords records, LogConfig config) {
+    public static List<MemoryRecords> of(MemoryRecords records, LogConfig config) {
         int limit = limit(config);
         if (records.sizeInBytes() <= limit) {
             return List.of(records);

@@ -1,11 +1,11 @@
-package io.regent.broker.log;
+package io.regent.broker.log.batch;
 
 import org.apache.kafka.common.record.LegacyRecord;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Records;
 
 /** Upper bounds on what records need of a segment's indexes, for a value of index.interval.bytes. Pure functions. */
-final class IndexRoom {
+public final class IndexRoom {
     private static final int SMALLEST_BATCH = Records.LOG_OVERHEAD + LegacyRecord.RECORD_OVERHEAD_V0;
 
     /** An entry of a time index, the larger of the two. */
@@ -24,7 +24,7 @@ final class IndexRoom {
     }
 
     /** The size of an index for a whole segment. A time index keeps its last entry for the roll. */
-    static long bytesFor(long recordBytes, int interval) {
+    public static long bytesFor(long recordBytes, int interval) {
         return (entriesFor(recordBytes, interval) + 1) * ENTRY_BYTES;
     }
 

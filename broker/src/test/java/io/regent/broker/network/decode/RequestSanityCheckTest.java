@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.decode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;

@@ -1,4 +1,4 @@
-package io.regent.broker.network;
+package io.regent.broker.network.memory;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * One connection's place in the queue for {@link RequestMemory}: it waits, and then has a turn to read one request.
  * Confined to the connection's event loop.
  */
-final class MemoryTurn {
+public final class MemoryTurn {
     /** Ends the turn of a peer that is slow to send its request, since other connections wait behind it. */
     private static final int MAX_TURN_MS = 250;
 
@@ -24,7 +24,7 @@ final class MemoryTurn {
     private record Turn(RequestMemory memory, int bytes, Future<?> timeout) {}
 
     /** @param resume runs on the event loop when a turn begins */
-    MemoryTurn(ScheduledExecutorService eventLoop, Runnable resume) {
+    public MemoryTurn(ScheduledExecutorService eventLoop, Runnable resume) {
         this.eventLoop = eventLoop;
         this.resume = resume;
     }
@@ -34,7 +34,7 @@ final class MemoryTurn {
      *
      * @param crowded whether it needs a turn even if the memory is not full, so that few requests are read at a time
      */
-    boolean admits(RequestMemory memory, int bytes, boolean crowded) {
+    public boolean admits(RequestMemory memory, int bytes, boolean crowded) {
         if (!waiting && turn == null && (crowded || memory.isFull())) {
             waiting = true;
             memory.await(() -> beginLater(memory, bytes), bytes);
@@ -42,7 +42,7 @@ final class MemoryTurn {
         return !waiting;
     }
 
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return waiting;
     }
 
@@ -66,7 +66,7 @@ final class MemoryTurn {
     }
 
     /** Ends the connection's turn, if it has one. */
-    void end() {
+    public void end() {
         if (turn != null) {
             turn.timeout().cancel(false);
             turn.memory().endTurn(turn.bytes());
@@ -75,7 +75,7 @@ final class MemoryTurn {
     }
 
     /** Gives up the turn, also one that is still to come. */
-    void close() {
+    public void close() {
         closed = true;
         end();
     }

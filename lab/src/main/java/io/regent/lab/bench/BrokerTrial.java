@@ -1,5 +1,9 @@
 package io.regent.lab.bench;
 
+import io.regent.lab.bench.broker.BenchBroker;
+import io.regent.lab.bench.broker.Catalog;
+import io.regent.lab.bench.broker.ReceivedStates;
+import io.regent.lab.bench.broker.StateRequest;
 import io.regent.metadata.znode.BrokerZnode;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;

@@ -2,6 +2,7 @@ package io.regent.lab.bench;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerProbe;
+import io.regent.lab.bench.broker.BenchBroker;
 import io.regent.metadata.PartitionState;
 import java.io.IOException;
 import java.util.ArrayList;

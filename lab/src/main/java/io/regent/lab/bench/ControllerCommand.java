@@ -6,6 +6,8 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ClassArchive;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.RegentLauncher;
+import io.regent.lab.bench.broker.Catalog;
+import io.regent.lab.bench.broker.HarnessWarmUp;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
 import java.io.PrintWriter;

@@ -1,5 +1,8 @@
 package io.regent.lab.bench;
 
+import io.regent.lab.bench.broker.BenchBroker;
+import io.regent.lab.bench.broker.Catalog;
+import io.regent.lab.bench.broker.StateRequest;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.regent.lab.bench;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.NodeLauncher;
+import io.regent.lab.bench.broker.BenchBroker;
+import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.node.ProcessMemory;
 import java.util.LinkedHashMap;
 import java.util.Locale;

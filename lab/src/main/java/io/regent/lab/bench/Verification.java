@@ -1,6 +1,9 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.lab.bench.broker.BenchBroker;
+import io.regent.lab.bench.broker.Catalog;
+import io.regent.lab.bench.broker.StateRequest;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BadZnodeException;

@@ -1,5 +1,6 @@
 package io.regent.lab.bench;
 
+import io.regent.lab.bench.broker.ZooKeeperClient;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.regent.lab.bench;
 
+import io.regent.lab.bench.broker.Catalog;
+import io.regent.lab.bench.broker.ZooKeeperClient;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;

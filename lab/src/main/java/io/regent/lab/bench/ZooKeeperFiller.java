@@ -1,5 +1,7 @@
 package io.regent.lab.bench;
 
+import io.regent.lab.bench.broker.Catalog;
+import io.regent.lab.bench.broker.ZooKeeperClient;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.PartitionId;

@@ -1,6 +1,7 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.lab.bench.broker.ZooKeeperClient;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;

@@ -1,8 +1,8 @@
 package io.regent.lab.compare;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.lab.drill.DrillClients;
 import io.regent.lab.drill.fault.FailureRules;
+import io.regent.lab.drill.load.DrillClients;
 import io.regent.lab.drill.system.ExternalCluster;
 import java.util.List;
 import java.util.Map;

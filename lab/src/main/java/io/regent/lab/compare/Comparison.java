@@ -1,7 +1,7 @@
 package io.regent.lab.compare;
 
 import io.regent.lab.drill.DrillResult;
-import io.regent.lab.drill.Verdict;
+import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.report.BarChart;
 import io.regent.lab.report.Numbers;
 import java.util.ArrayList;

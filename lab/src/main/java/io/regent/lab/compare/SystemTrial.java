@@ -5,7 +5,7 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.Drill;
 import io.regent.lab.drill.DrillPlan;
 import io.regent.lab.drill.DrillResult;
-import io.regent.lab.drill.Workload;
+import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.DrilledSystem;

@@ -1,5 +1,8 @@
 package io.regent.lab.drill;
 
+import io.regent.lab.drill.load.PartitionLedger;
+import io.regent.lab.drill.load.ReadBack;
+import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.util.List;
 import java.util.Set;

@@ -4,6 +4,7 @@ import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
+import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.DrilledSystem;

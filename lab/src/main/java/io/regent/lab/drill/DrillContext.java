@@ -1,5 +1,10 @@
 package io.regent.lab.drill;
 
+import io.regent.lab.drill.load.DirectWriter;
+import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.load.WriteLedger;
+import io.regent.lab.drill.observe.ClusterObserver;
+import io.regent.lab.drill.observe.ControllerWatch;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import java.util.Optional;
 

@@ -2,6 +2,8 @@ package io.regent.lab.drill;
 
 import static io.regent.lab.report.Html.tag;
 
+import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferLoad;
 import io.regent.lab.drill.transfer.TransferVerdict;

@@ -1,6 +1,9 @@
 package io.regent.lab.drill;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.lab.drill.load.Gap;
+import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.report.JsonText;

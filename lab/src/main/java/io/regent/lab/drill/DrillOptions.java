@@ -4,6 +4,7 @@ import static io.regent.cli.common.CommandFailure.requireWithin;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.fault.Need;
+import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.ClusterShape;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.regent.lab.drill;
 
+import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.report.Spread;
 import java.util.List;

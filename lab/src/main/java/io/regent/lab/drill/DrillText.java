@@ -1,5 +1,6 @@
 package io.regent.lab.drill;
 
+import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import java.util.ArrayList;

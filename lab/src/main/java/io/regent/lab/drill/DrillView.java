@@ -1,6 +1,7 @@
 package io.regent.lab.drill;
 
 import io.regent.cli.common.Home;
+import io.regent.lab.drill.load.WriteLedger;
 import java.io.PrintWriter;
 
 /**

@@ -2,6 +2,7 @@ package io.regent.lab.drill;
 
 import io.regent.cli.common.TextTable;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.report.Spread;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static io.regent.lab.report.Html.tag;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Faults;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Gap;
 import io.regent.lab.report.Colour;
 import io.regent.lab.report.Html;
 import io.regent.lab.report.LaneChart;

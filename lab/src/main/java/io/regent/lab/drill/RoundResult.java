@@ -3,6 +3,7 @@ package io.regent.lab.drill;
 import io.regent.cli.node.ActiveController;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.util.Comparator;
 import java.util.List;

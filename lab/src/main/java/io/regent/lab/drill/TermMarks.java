@@ -2,6 +2,7 @@ package io.regent.lab.drill;
 
 import io.regent.cli.node.ActiveController;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.observe.ControllerWatch;
 
 /**
  * Adds the end of a controller's term and the next election to a timeline.

@@ -1,6 +1,7 @@
 package io.regent.lab.drill;
 
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.PartitionLedger;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.cli.node.ActiveController;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferVerdict;

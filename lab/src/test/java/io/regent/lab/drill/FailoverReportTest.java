@@ -6,6 +6,8 @@ import io.regent.cli.node.ActiveController;
 import io.regent.lab.PromisedTable;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.io.IOException;
 import java.util.ArrayList;

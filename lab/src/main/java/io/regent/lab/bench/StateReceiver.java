@@ -1,8 +1,0 @@
-package io.regent.lab.bench;
-
-/** Receives partition states while a request is parsed. */
-@FunctionalInterface
-interface StateReceiver {
-    /** @param partition its number in the {@link Catalog} */
-    void state(int partition, int leader, int leaderEpoch);
-}

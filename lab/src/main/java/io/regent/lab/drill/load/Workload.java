@@ -1,0 +1,64 @@
+package io.regent.lab.drill.load;
+
+import io.regent.lab.drill.transfer.TransferLoad;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The load of a drill.
+ *
+ * @param topic the topic that it creates
+ * @param run a random number that identifies this drill's records
+ * @param partitions number of partitions
+ * @param replicationFactor replicas of each partition
+ * @param minInsyncReplicas the topic's min.insync.replicas
+ * @param recordsPerSecond over all partitions
+ * @param transactions whether transfers in transactions run beside these records
+ */
+public record Workload(
+        String topic,
+        long run,
+        int partitions,
+        short replicationFactor,
+        int minInsyncReplicas,
+        long recordsPerSecond,
+        boolean transactions) {
+    /**
+     * A record every 20 ms for each partition, which is the resolution of a gap. Twice this rate keeps two slow cores busy before
+     * any kill, and gaps would show the wait for a core.
+     */
+    public static final long DEFAULT_RATE_PER_PARTITION = 50;
+
+    /** A workload on a topic that no other drill has. */
+    public static Workload onNewTopic(
+            int partitions,
+            short replicationFactor,
+            int minInsyncReplicas,
+            long recordsPerSecond,
+            boolean transactions) {
+        long run = new SecureRandom().nextLong();
+        return new Workload(
+                "regent-drill-" + Long.toHexString(run),
+                run,
+                partitions,
+                replicationFactor,
+                minInsyncReplicas,
+                recordsPerSecond,
+                transactions);
+    }
+
+    /** All topics that it creates, with their numbers of partitions. */
+    Map<String, Integer> topics() {
+        Map<String, Integer> topics = new HashMap<>(Map.of(topic, partitions));
+        if (transactions) {
+            topics.putAll(TransferLoad.topics(topic));
+        }
+        return topics;
+    }
+
+    /** The time between two records of one partition. */
+    public long intervalNanos() {
+        return 1_000_000_000L * partitions / recordsPerSecond;
+    }
+}

@@ -1,0 +1,136 @@
+package io.regent.lab.drill.observe;
+
+import io.regent.cli.node.ActiveController;
+import io.regent.cli.node.BrokerProbe;
+import io.regent.lab.drill.system.BrokerAddress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataResponse;
+
+/**
+ * Reads the cluster's metadata from the first broker that answers, but not from the one that is to be killed.
+ *
+ * <p>One thread. A request takes at most {@value #TIMEOUT_MS} ms a broker. Does not use Kafka's clients, as they cache metadata
+ * and retry.
+ */
+public final class ClusterObserver implements AutoCloseable {
+    private static final int TIMEOUT_MS = 1_000;
+
+    private final String topic;
+    private final QuorumObserver quorum;
+    private final Map<String, BrokerAddress> candidates = new HashMap<>();
+    private BrokerAddress current;
+    private BrokerProbe probe;
+
+    /**
+     * @param bootstrap host:port, several separated by commas
+     * @param voters the controller listeners of a KRaft quorum, if they are known
+     * @param topic the topic to observe
+     */
+    public ClusterObserver(String bootstrap, List<BrokerAddress> voters, String topic) {
+        this.quorum = new QuorumObserver(voters);
+        this.topic = topic;
+        for (String address : bootstrap.split(",", -1)) {
+            BrokerAddress endpoint = BrokerAddress.parse("--bootstrap", address.strip());
+            candidates.put(endpoint.address(), endpoint);
+        }
+    }
+
+    /** The current metadata of any broker; empty when none of them answers. */
+    public Optional<BrokerView> observe() {
+        return firstResponse(endpoint -> true);
+    }
+
+    /** The current metadata of any broker but this one; empty when none of them answers. */
+    public Optional<BrokerView> observeWithout(BrokerAddress victim) {
+        return firstResponse(endpoint -> !endpoint.address().equals(victim.address()) && endpoint.id() != victim.id());
+    }
+
+    private Optional<BrokerView> firstResponse(Predicate<BrokerAddress> mayBeAsked) {
+        if (current != null && !mayBeAsked.test(current)) {
+            disconnect();
+        }
+        List<BrokerAddress> order = new ArrayList<>();
+        if (current != null) {
+            order.add(current);
+        }
+        candidates.values().stream()
+                .filter(endpoint -> mayBeAsked.test(endpoint) && !endpoint.equals(current))
+                .forEach(order::add);
+        for (BrokerAddress endpoint : order) {
+            try {
+                return Optional.of(observe(endpoint, mayBeAsked));
+            } catch (IOException e) {
+                disconnect();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private BrokerView observe(BrokerAddress endpoint, Predicate<BrokerAddress> mayBeAsked) throws IOException {
+        if (probe == null || !endpoint.equals(current)) {
+            disconnect();
+            probe = BrokerProbe.connect(endpoint.host(), endpoint.port(), TIMEOUT_MS);
+            current = endpoint;
+        }
+        MetadataResponse metadata = probe.metadata(List.of(topic));
+        ActiveController controller = quorum.knowsVoters() ? quorum.leader(mayBeAsked) : probe.controller();
+        Map<Integer, BrokerAddress> live = new HashMap<>();
+        for (Node node : metadata.brokers()) {
+            BrokerAddress known = new BrokerAddress(node.id(), node.host(), node.port());
+            live.put(node.id(), known);
+            candidates.put(known.address(), known);
+            if (known.address().equals(endpoint.address())) {
+                current = known;
+            }
+        }
+        return new BrokerView(current, controller, Map.copyOf(live), partitionsOf(metadata.topicMetadata()));
+    }
+
+    private static Map<Integer, BrokerView.PartitionView> partitionsOf(
+            Collection<MetadataResponse.TopicMetadata> topics) {
+        Map<Integer, BrokerView.PartitionView> partitions = new HashMap<>();
+        for (MetadataResponse.TopicMetadata topic : topics) {
+            if (topic.error() != Errors.NONE) {
+                continue;
+            }
+            for (MetadataResponse.PartitionMetadata partition : topic.partitionMetadata()) {
+                partitions.put(
+                        partition.partition(),
+                        new BrokerView.PartitionView(
+                                partition.leaderId.orElse(-1),
+                                new HashSet<>(partition.replicaIds),
+                                new HashSet<>(partition.inSyncReplicaIds)));
+            }
+        }
+        return partitions;
+    }
+
+    private void disconnect() {
+        if (probe != null) {
+            try {
+                probe.close();
+            } catch (IOException e) {
+                // No data is lost with it.
+                probe = null;
+            }
+        }
+        probe = null;
+        current = null;
+    }
+
+    @Override
+    public void close() {
+        quorum.close();
+        disconnect();
+    }
+}

@@ -1,0 +1,125 @@
+package io.regent.lab.drill.observe;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.ActiveController;
+import io.regent.cli.node.ZooKeeperView;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import org.apache.zookeeper.AsyncCallback;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher.Event.EventType;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
+
+/**
+ * Watches {@code /controller} in ZooKeeper, and reports when it is deleted and which broker creates it.
+ *
+ * <p>The listener is called on ZooKeeper's event thread ({@code gone}) and on a thread of this class ({@code elected}). Writes
+ * nothing.
+ */
+public final class ControllerWatch implements AutoCloseable {
+    private static final String PATH = "/controller";
+    private static final int CONNECT_TIMEOUT_MS = 10_000;
+
+    /** Receives each change, with its time on {@link System#nanoTime()}. */
+    public interface Listener {
+        void gone(long nanos);
+
+        void elected(ActiveController controller, long nanos);
+    }
+
+    private final String connectString;
+    private volatile ZooKeeperView view;
+    private volatile Listener listener;
+    private final ExecutorService reader = Executors.newSingleThreadExecutor(runnable -> {
+        Thread thread = new Thread(runnable, "controller-reader");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    public ControllerWatch(String connectString) {
+        this.connectString = connectString;
+        connect();
+    }
+
+    private void connect() {
+        view = ZooKeeperView.connect(connectString, CONNECT_TIMEOUT_MS);
+        arm(EventType.None);
+    }
+
+    /** Replaces the listener; null for none. */
+    public void listen(Listener next) {
+        this.listener = next;
+    }
+
+    /** The current active controller. If an outage of ZooKeeper has cost the session, the watch goes on in a new one. */
+    public ActiveController controller() {
+        try {
+            return view.controller();
+        } catch (CommandFailure sessionLost) {
+            view.close();
+            connect();
+            return view.controller();
+        }
+    }
+
+    public ZooKeeper client() {
+        return view.client();
+    }
+
+    private void arm(EventType after) {
+        AsyncCallback.StatCallback reply = (int code, String path, Object context, Stat stat) -> {
+            if (code == KeeperException.Code.OK.intValue() && after == EventType.NodeDeleted) {
+                // A new controller was elected before this watch was set: there is no event for it.
+                readController(System.nanoTime());
+            }
+        };
+        view.client().exists(PATH, this::changed, reply, null);
+    }
+
+    private void changed(WatchedEvent event) {
+        long now = System.nanoTime();
+        if (event.getType() == EventType.None) {
+            return;
+        }
+        arm(event.getType());
+        Listener current = listener;
+        switch (event.getType()) {
+            case NodeDeleted -> {
+                if (current != null) {
+                    current.gone(now);
+                }
+            }
+            case NodeCreated, NodeDataChanged -> readController(now);
+            default -> {}
+        }
+    }
+
+    private void readController(long nanos) {
+        try {
+            reader.execute(() -> {
+                try {
+                    ActiveController controller = view.controller();
+                    Listener current = listener;
+                    if (controller.exists() && current != null) {
+                        current.elected(controller, nanos);
+                    }
+                } catch (CommandFailure e) {
+                    // The next change brings another read, and the drill has a timeout of its own.
+                    return;
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The watch is closed.
+            return;
+        }
+    }
+
+    @Override
+    public void close() {
+        reader.shutdownNow();
+        view.close();
+    }
+}

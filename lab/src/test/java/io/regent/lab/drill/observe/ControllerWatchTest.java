@@ -1,0 +1,61 @@
+package io.regent.lab.drill.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.cli.node.ActiveController;
+import java.io.File;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ControllerWatchTest {
+    private static final int TICK_MS = 2_000;
+    private static final int ANY_NUMBER_OF_CLIENTS = 0;
+
+    private final CompletableFuture<ActiveController> elected = new CompletableFuture<>();
+    private ServerCnxnFactory server;
+
+    @BeforeEach
+    void startZooKeeper(@TempDir File directory) throws Exception {
+        server = ServerCnxnFactory.createFactory(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), ANY_NUMBER_OF_CLIENTS);
+        server.startup(new ZooKeeperServer(directory, directory, TICK_MS));
+    }
+
+    @AfterEach
+    void stopZooKeeper() {
+        server.shutdown();
+    }
+
+    @Test
+    void seesElectionsAgainAfterItsSessionHasExpired() throws Exception {
+        try (ControllerWatch watch = new ControllerWatch("127.0.0.1:" + server.getLocalPort())) {
+            watch.listen(new ControllerWatch.Listener() {
+                @Override
+                public void gone(long nanos) {}
+
+                @Override
+                public void elected(ActiveController controller, long nanos) {
+                    elected.complete(controller);
+                }
+            });
+            watch.client().getTestable().injectSessionExpiration();
+
+            assertThat(watch.controller().exists()).isFalse();
+            byte[] znode = "{\"version\":1,\"brokerid\":3,\"timestamp\":\"0\"}".getBytes(StandardCharsets.UTF_8);
+            watch.client().create("/controller", znode, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+
+            assertThat(elected.get(30, TimeUnit.SECONDS).brokerId()).isEqualTo(3);
+        }
+    }
+}

@@ -1,13 +1,18 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.controller.zk.client.Curators;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
+import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeoutException;
+import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 
@@ -19,24 +24,56 @@ import org.apache.zookeeper.ZooKeeper;
 public final class ZooKeeperView implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 10_000;
 
-    private final ZooKeeper zooKeeper;
+    private final CuratorFramework curator;
 
-    private ZooKeeperView(ZooKeeper zooKeeper) {
-        this.zooKeeper = zooKeeper;
+    private ZooKeeperView(CuratorFramework curator) {
+        this.curator = curator;
+    }
+
+    /** @throws CommandFailure if ZooKeeper does not respond in time */
+    public static ZooKeeperView connect(String connectString, int timeoutMs) {
+        return new ZooKeeperView(open(connectString, SESSION_TIMEOUT_MS, timeoutMs));
+    }
+
+    /** {@link Curators#connect} for commands: it reports errors as {@link CommandFailure}. */
+    public static CuratorFramework open(String connectString, int sessionTimeoutMs, int timeoutMs) {
+        try {
+            return Curators.connect(connectString, sessionTimeoutMs, timeoutMs);
+        } catch (TimeoutException e) {
+            throw new CommandFailure(
+                    "ZooKeeper at " + connectString + " did not respond within " + timeoutMs + " ms", e);
+        } catch (IOException e) {
+            throw new CommandFailure("cannot reach ZooKeeper at " + connectString + ": " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("interrupted while connecting to ZooKeeper", e);
+        }
     }
 
     /**
-     * Connects.
+     * Makes a call of Curator, and reports its errors as {@link CommandFailure}.
      *
-     * @throws CommandFailure when ZooKeeper does not answer in time
+     * @param action completes "cannot ...", for example "read /controller"
      */
-    public static ZooKeeperView connect(String connectString, int timeoutMs) {
-        return new ZooKeeperView(ZooKeeperConnection.open(connectString, SESSION_TIMEOUT_MS, timeoutMs));
+    public static <T> T call(String action, Callable<T> call) {
+        try {
+            return call.call();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("interrupted while trying to " + action + " in ZooKeeper", e);
+        } catch (Exception e) {
+            throw new CommandFailure("cannot " + action + " in ZooKeeper: " + e.getMessage(), e);
+        }
     }
 
-    /** ZooKeeper's own client, for callers that set watches; closed with this view. */
+    /** The client, for callers that set watches. It is closed with this view. */
+    public CuratorFramework curator() {
+        return curator;
+    }
+
+    /** ZooKeeper's own client under {@link #curator}. */
     public ZooKeeper client() {
-        return zooKeeper;
+        return call("open a session", curator.getZookeeperClient()::getZooKeeper);
     }
 
     /** The broker in {@code /controller} with the epoch in {@code /controller_epoch}. */
@@ -84,18 +121,16 @@ public final class ZooKeeperView implements AutoCloseable {
 
     /** The ids of the registered brokers. */
     public List<Integer> brokers() {
-        try {
-            return zooKeeper.getChildren("/brokers/ids", false).stream()
-                    .map(Integer::valueOf)
-                    .sorted()
-                    .toList();
-        } catch (KeeperException.NoNodeException e) {
-            return List.of();
-        } catch (KeeperException | NumberFormatException e) {
-            throw new CommandFailure("cannot read /brokers/ids in ZooKeeper: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            throw interrupted(e);
-        }
+        return call("read /brokers/ids", () -> {
+            try {
+                return curator.getChildren().forPath("/brokers/ids").stream()
+                        .map(Integer::valueOf)
+                        .sorted()
+                        .toList();
+            } catch (KeeperException.NoNodeException e) {
+                return List.of();
+            }
+        });
     }
 
     private interface Reader<T> {
@@ -103,26 +138,17 @@ public final class ZooKeeperView implements AutoCloseable {
     }
 
     private <T> T read(String path, Reader<T> reader, T whenAbsent) {
-        try {
-            return reader.from(zooKeeper.getData(path, false, null));
-        } catch (KeeperException.NoNodeException e) {
-            return whenAbsent;
-        } catch (BadZnodeException e) {
-            throw new CommandFailure("ZooKeeper holds an unreadable znode: " + e.getMessage(), e);
-        } catch (KeeperException e) {
-            throw new CommandFailure("cannot read " + path + " in ZooKeeper: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            throw interrupted(e);
-        }
-    }
-
-    private static CommandFailure interrupted(InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return new CommandFailure("interrupted while reading from ZooKeeper", e);
+        return call("read " + path, () -> {
+            try {
+                return reader.from(curator.getData().forPath(path));
+            } catch (KeeperException.NoNodeException e) {
+                return whenAbsent;
+            }
+        });
     }
 
     @Override
     public void close() {
-        ZooKeeperConnection.close(zooKeeper);
+        curator.close();
     }
 }

@@ -1,0 +1,59 @@
+package io.regent.controller.zk.client;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.client.ZKClientConfig;
+
+/** Opens Apache Curator clients, which serve all ZooKeeper access outside a node's own session. Any thread. */
+public final class Curators {
+
+    private Curators() {}
+
+    /**
+     * Returns a connected client, which the caller closes. The client does not retry a failed call.
+     *
+     * @param timeoutMs limit for connecting, and for each synchronous call afterwards
+     * @throws TimeoutException if no server accepts the session in time
+     * @throws IOException if the client cannot be created, for example because the connect string is malformed
+     */
+    public static CuratorFramework connect(String connectString, int sessionTimeoutMs, int timeoutMs)
+            throws IOException, TimeoutException, InterruptedException {
+        ZKClientConfig config = new PlainClientConfig();
+        // Without this timeout a read waits forever if ZooKeeper disappears after the connection was made.
+        config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Integer.toString(timeoutMs));
+        // Unlike a node's session, Curator leaves it to ZooKeeper's client to restore watches after a reconnect.
+        config.setProperty(ZKClientConfig.DISABLE_AUTO_WATCH_RESET, "false");
+        CuratorFramework client = CuratorFrameworkFactory.builder()
+                .connectString(connectString)
+                .zkClientConfig(config)
+                .sessionTimeoutMs(sessionTimeoutMs)
+                // Curator would wait this long for a connection before each call, on top of the request timeout.
+                .connectionTimeoutMs(0)
+                .retryPolicy(new RetryNTimes(0, 0))
+                // The addresses that the ensemble knows itself by may not be reachable from here.
+                .ensembleTracker(false)
+                .defaultData(null)
+                // ZooKeeper deletes a container znode with its last child.
+                .dontUseContainerParents()
+                .build();
+        try {
+            client.start();
+            // start() only logs that it could not create ZooKeeper's client; this call throws the cause.
+            client.getZookeeperClient().getZooKeeper();
+            if (!client.blockUntilConnected(timeoutMs, TimeUnit.MILLISECONDS)) {
+                throw new TimeoutException("no response from " + connectString + " within " + timeoutMs + " ms");
+            }
+            return client;
+        } catch (TimeoutException | InterruptedException e) {
+            client.close();
+            throw e;
+        } catch (Exception e) {
+            client.close();
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}

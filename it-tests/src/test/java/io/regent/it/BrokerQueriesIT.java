@@ -3,13 +3,13 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.BrokerQuery;
-import io.regent.controller.Event;
 import io.regent.controller.Term;
-import io.regent.controller.detect.HostResolver;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.event.Event;
 import io.regent.controller.link.BrokerChannels;
-import io.regent.controller.link.LinkSettings;
-import io.regent.controller.loop.LinkEvent;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.LogEnd;

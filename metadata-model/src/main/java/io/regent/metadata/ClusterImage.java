@@ -229,7 +229,7 @@ public final class ClusterImage {
     }
 
     /** The same, with the znode that it was read from. */
-    public ReassignmentOrders reassignmentZnode() {
+    public RequestedReassignments reassignmentZnode() {
         return ledger.reassignments();
     }
 

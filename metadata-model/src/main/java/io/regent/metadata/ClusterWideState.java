@@ -17,20 +17,20 @@ import org.pcollections.PMap;
  */
 record ClusterWideState(
         PMap<String, TopicDeletion> deletions,
-        ReassignmentOrders reassignments,
+        RequestedReassignments reassignments,
         Map<String, String> brokerConfig,
         ZnodeCopy<ProducerIdBlock> producerIds,
         long producerIdFloor,
         ZnodeCopy<FinalizedFeatures> features) {
 
     static final ClusterWideState EMPTY = new ClusterWideState(
-            HashTreePMap.empty(), ReassignmentOrders.NONE, Map.of(), ZnodeCopy.absent(), 0, ZnodeCopy.absent());
+            HashTreePMap.empty(), RequestedReassignments.NONE, Map.of(), ZnodeCopy.absent(), 0, ZnodeCopy.absent());
 
     ClusterWideState withDeletions(PMap<String, TopicDeletion> newDeletions) {
         return new ClusterWideState(newDeletions, reassignments, brokerConfig, producerIds, producerIdFloor, features);
     }
 
-    ClusterWideState withReassignments(ReassignmentOrders newReassignments) {
+    ClusterWideState withReassignments(RequestedReassignments newReassignments) {
         return new ClusterWideState(deletions, newReassignments, brokerConfig, producerIds, producerIdFloor, features);
     }
 

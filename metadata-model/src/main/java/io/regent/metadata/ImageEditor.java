@@ -354,13 +354,13 @@ public final class ImageEditor {
     }
 
     /** Replaces the content of {@code /admin/reassign_partitions}. */
-    public ImageEditor setReassignmentOrders(ReassignmentOrders orders) {
+    public ImageEditor setReassignmentOrders(RequestedReassignments orders) {
         ledger = ledger.withReassignments(orders);
         return this;
     }
 
     /** The content of {@code /admin/reassign_partitions}, edits included. */
-    public ReassignmentOrders reassignmentOrders() {
+    public RequestedReassignments reassignmentOrders() {
         return ledger.reassignments();
     }
 

@@ -1,5 +1,7 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.PartitionId;

@@ -1,5 +1,11 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.Reason;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.ErrorCode;
+import io.regent.controller.event.Outcome;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;

@@ -1,5 +1,12 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.BrokerNotifications;
+import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.Commits;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.Event;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Collection;
@@ -27,7 +34,7 @@ public final class Controller {
     private final ConfigUpdates configUpdates;
     private final ProducerIdBlocks producerIds;
     private final Features features;
-    private final QueryAnswers queryAnswers;
+    private final QueryResponses queryAnswers;
 
     /** @param term under whose controller epoch it decides */
     public Controller(ControllerSettings settings, Term term) {
@@ -52,7 +59,7 @@ public final class Controller {
         this.configUpdates = new ConfigUpdates(settings, term);
         this.producerIds = new ProducerIdBlocks(term, unregistered);
         this.features = new Features(settings, term);
-        this.queryAnswers = new QueryAnswers(settings, term);
+        this.queryAnswers = new QueryResponses(settings, term);
     }
 
     /** The term under whose controller epoch it decides. */

@@ -1,5 +1,11 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.FollowUps;
+import io.regent.controller.decision.Reason;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -11,8 +17,8 @@ import io.regent.metadata.LogComparison;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.ReassignmentOrders;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RequestedReassignments;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -218,7 +224,7 @@ final class DecisionBuilder {
      * arrived, was reassigned elsewhere, is being deleted, or could not be reassigned.
      */
     private void dropSettledOrders() {
-        ReassignmentOrders orders = editor.reassignmentOrders();
+        RequestedReassignments orders = editor.reassignmentOrders();
         orders.targets().ifPresent(targets -> {
             SortedMap<PartitionId, Replicas> running = new TreeMap<>(targets);
             running.entrySet().removeIf(order -> !isRunning(order.getKey(), order.getValue()));

@@ -1,6 +1,13 @@
 package io.regent.controller;
 
-import io.regent.controller.ControllerRequests.PartitionChange;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.Reason;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.PartitionChange;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.ErrorCode;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.LeaderClaims;

@@ -1,5 +1,6 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.Reason;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;

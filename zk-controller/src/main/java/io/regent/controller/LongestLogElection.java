@@ -1,5 +1,6 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.Reason;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;

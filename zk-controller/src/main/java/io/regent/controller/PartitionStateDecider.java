@@ -1,5 +1,6 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.Reason;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;

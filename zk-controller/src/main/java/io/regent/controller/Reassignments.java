@@ -1,5 +1,13 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.decision.ZnodeChanges;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.ErrorCode;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;

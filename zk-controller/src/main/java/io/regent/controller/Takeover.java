@@ -1,5 +1,7 @@
 package io.regent.controller;
 
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
@@ -28,7 +30,7 @@ final class Takeover {
         TopicDeletions.settleLoaded(builder, loaded, settings);
         event.newIds().forEach((name, id) -> giveId(builder, name, id));
         Features.settleLoaded(builder, loaded, settings);
-        event.history().removeOutdated(builder, loaded);
+        event.history().removeOutdated(builder.edit(), loaded);
         Restarts restarts = Restarts.atTakeover(loaded, event.history().stateZxids());
         restarts.handle(builder, builder.image());
         builder.queryUnknownSettings(loaded.brokers().values());

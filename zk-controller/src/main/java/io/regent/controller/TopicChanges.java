@@ -1,6 +1,8 @@
 package io.regent.controller;
 
-import io.regent.controller.Event.ObservedTopic;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Event.ObservedTopic;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;

@@ -3,8 +3,16 @@ package io.regent.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import io.regent.controller.ControllerRequests.NewTopic;
-import io.regent.controller.ControllerRequests.RandomValues;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.Write;
+import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.NewTopic;
+import io.regent.controller.event.ControllerRequests.RandomValues;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;

@@ -3,12 +3,19 @@ package io.regent.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.regent.controller.ControllerRequests.ElectionType;
-import io.regent.controller.ControllerRequests.MorePartitions;
-import io.regent.controller.ControllerRequests.NewTopic;
-import io.regent.controller.ControllerRequests.PartitionChange;
-import io.regent.controller.ControllerRequests.RandomValues;
-import io.regent.controller.ControllerRequests.TopicRef;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.Reason;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.ElectionType;
+import io.regent.controller.event.ControllerRequests.MorePartitions;
+import io.regent.controller.event.ControllerRequests.NewTopic;
+import io.regent.controller.event.ControllerRequests.PartitionChange;
+import io.regent.controller.event.ControllerRequests.RandomValues;
+import io.regent.controller.event.ControllerRequests.TopicRef;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
+import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
@@ -18,9 +25,9 @@ import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.ReassignmentOrders;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.TopicId;
 import java.util.ArrayList;
 import java.util.List;
@@ -327,8 +334,9 @@ class ControllerPropertyTest {
             PartitionId partition = new PartitionId(topic(what), what.other() % MAX_PARTITIONS);
             zooKeeper.writeReassignments(
                     what.flag()
-                            ? ReassignmentOrders.NONE
-                            : ReassignmentOrders.read(new TreeMap<>(Map.of(partition, target(what))), nextEpoch++, 0));
+                            ? RequestedReassignments.NONE
+                            : RequestedReassignments.read(
+                                    new TreeMap<>(Map.of(partition, target(what))), nextEpoch++, 0));
             step(new Event.ReassignmentsObserved(zooKeeper.orders()));
         }
 

@@ -15,15 +15,19 @@ import java.util.UUID;
 class CoreBoundaryTest {
 
     private static final String CORE = "io.regent.controller";
+    private static final String EVENT = CORE + ".event";
+    private static final String DECISION = CORE + ".decision";
 
     @ArchTest
     static final ArchRule THE_CORE_SEES_ONLY_VALUES = classes()
             .that()
-            .resideInAPackage(CORE)
+            .resideInAnyPackage(CORE, EVENT, DECISION)
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     CORE,
+                    EVENT,
+                    DECISION,
                     "io.regent.metadata..",
                     "org.pcollections..",
                     "java.lang..",
@@ -35,7 +39,7 @@ class CoreBoundaryTest {
     @ArchTest
     static final ArchRule THE_CORE_KNOWS_NO_THREADS_CLOCKS_OR_CHANCE = noClasses()
             .that()
-            .resideInAPackage(CORE)
+            .resideInAnyPackage(CORE, EVENT, DECISION)
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(Thread.class, ThreadLocal.class, Random.class, UUID.class)

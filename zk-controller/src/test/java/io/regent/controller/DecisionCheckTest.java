@@ -2,6 +2,9 @@ package io.regent.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.DecisionCheck;
+import io.regent.controller.decision.FollowUps;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderRecovery;

@@ -12,8 +12,8 @@ import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProducerIdBlock;
-import io.regent.metadata.ReassignmentOrders;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.ZnodeCopy;
@@ -40,7 +40,7 @@ final class GivenCluster {
     private final Map<String, SortedMap<Integer, Words>> partitions = new HashMap<>();
     private final Set<String> deletions = new HashSet<>();
     private final Set<String> withoutId = new HashSet<>();
-    private ReassignmentOrders orders = ReassignmentOrders.NONE;
+    private RequestedReassignments orders = RequestedReassignments.NONE;
     private boolean controllerOnly;
     private ControllerSettings settings = ControllerSettings.DEFAULTS;
     private ZnodeCopy<ProducerIdBlock> producerIds = ZnodeCopy.of(ProducerIdBlock.NONE, 0);
@@ -55,7 +55,7 @@ final class GivenCluster {
             case "topic" -> topics.put(words.second(), words.others());
             case "no-id" -> withoutId.add(words.second());
             case "deleting" -> deletions.add(words.second());
-            case "orders" -> orders = ReassignmentOrders.read(words.targets(), 4, 0);
+            case "orders" -> orders = RequestedReassignments.read(words.targets(), 4, 0);
             case "producer-ids" -> producerIds = producerIds(words);
             case "features" -> features = features(words);
             case "broker-config" -> brokerConfig = words.others();

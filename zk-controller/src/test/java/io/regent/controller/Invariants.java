@@ -2,6 +2,9 @@ package io.regent.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.DecisionCheck;
+import io.regent.controller.decision.Reason;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;

@@ -16,12 +16,19 @@ import io.regent.testing.PackageOrder;
 @AnalyzeClasses(packages = "io.regent.controller", importOptions = DoNotIncludeTests.class)
 class LayersTest {
 
+    private static final String PORT = "io.regent.controller.port";
+    private static final String LOOP = "io.regent.controller.loop";
+
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
         new PackageOrder(
+                        "io.regent.controller.event",
+                        "io.regent.controller.decision",
                         "io.regent.controller",
                         "io.regent.controller.threads",
+                        "io.regent.controller.port",
                         "io.regent.controller.loop",
+                        "io.regent.controller.transport",
                         "io.regent.controller.detect",
                         "io.regent.controller.link",
                         "io.regent.controller.zk.client",
@@ -37,7 +44,8 @@ class LayersTest {
             .resideInAPackage("io.regent.controller.zk..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.regent.controller.link", "io.regent.controller.detect");
+            .resideInAnyPackage(
+                    "io.regent.controller.transport", "io.regent.controller.link", "io.regent.controller.detect");
 
     @ArchTest
     static final ArchRule THE_LINKS_DO_NOT_KNOW_THE_DETECTOR = noClasses()
@@ -50,7 +58,7 @@ class LayersTest {
     @ArchTest
     static final ArchRule THE_LOOP_KNOWS_NEITHER_ZOOKEEPER_NOR_THE_NETWORK = noClasses()
             .that()
-            .resideInAPackage("io.regent.controller.loop")
+            .resideInAnyPackage(PORT, LOOP)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -59,7 +67,7 @@ class LayersTest {
     @ArchTest
     static final ArchRule ONLY_CONTROLLER_NODE_HAS_THREADS_IN_THE_LOOP = noClasses()
             .that()
-            .resideInAPackage("io.regent.controller.loop")
+            .resideInAnyPackage(PORT, LOOP)
             .and()
             .haveNameNotMatching(".*ControllerNode.*")
             .should()

@@ -3,6 +3,9 @@ package io.regent.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import io.regent.controller.decision.Write;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.StoredHistory;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -13,7 +16,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProducerIdBlock;
-import io.regent.metadata.ReassignmentOrders;
+import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.ZnodeCopy;
@@ -201,7 +204,7 @@ final class ModelZooKeeper {
     }
 
     /** A tool writes or removes {@code /admin/reassign_partitions}. */
-    void writeReassignments(ReassignmentOrders orders) {
+    void writeReassignments(RequestedReassignments orders) {
         nodes.remove(ReassignPartitionsZnode.PATH);
         ordersCzxid = orders.czxid();
         orders.targets()
@@ -211,12 +214,12 @@ final class ModelZooKeeper {
     }
 
     /** The content of {@code /admin/reassign_partitions}. */
-    ReassignmentOrders orders() {
+    RequestedReassignments orders() {
         try {
             Node node = nodes.get(ReassignPartitionsZnode.PATH);
             return node == null
-                    ? ReassignmentOrders.NONE
-                    : ReassignmentOrders.read(ReassignPartitionsZnode.decode(node.data()), ordersCzxid, node.version());
+                    ? RequestedReassignments.NONE
+                    : RequestedReassignments.read(ReassignPartitionsZnode.decode(node.data()), ordersCzxid, node.version());
         } catch (BadZnodeException e) {
             throw new AssertionError(e);
         }

@@ -2,6 +2,10 @@ package io.regent.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

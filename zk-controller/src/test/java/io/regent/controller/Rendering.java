@@ -1,6 +1,12 @@
 package io.regent.controller;
 
 import com.google.common.base.CaseFormat;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.StopReplica;
+import io.regent.controller.decision.Write;
+import io.regent.controller.event.ControllerResponse;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;

@@ -3,12 +3,22 @@ package io.regent.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import io.regent.controller.ControllerRequests.ElectionType;
-import io.regent.controller.ControllerRequests.MorePartitions;
-import io.regent.controller.ControllerRequests.NewTopic;
-import io.regent.controller.ControllerRequests.PartitionChange;
-import io.regent.controller.ControllerRequests.RandomValues;
-import io.regent.controller.ControllerRequests.TopicRef;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.Reason;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.ElectionType;
+import io.regent.controller.event.ControllerRequests.MorePartitions;
+import io.regent.controller.event.ControllerRequests.NewTopic;
+import io.regent.controller.event.ControllerRequests.PartitionChange;
+import io.regent.controller.event.ControllerRequests.RandomValues;
+import io.regent.controller.event.ControllerRequests.TopicRef;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.ErrorCode;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
+import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -18,9 +28,9 @@ import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.ReassignmentOrders;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.IsrChangeZnode;
@@ -255,8 +265,8 @@ final class Scenario {
             case "orders" ->
                 new Event.ReassignmentsObserved(
                         words.contains("gone")
-                                ? ReassignmentOrders.NONE
-                                : ReassignmentOrders.read(
+                                ? RequestedReassignments.NONE
+                                : RequestedReassignments.read(
                                         words.targets(), words.number("czxid", 5), words.number("version", 0)));
             case "prefer" ->
                 new Event.PreferredElectionsObserved(

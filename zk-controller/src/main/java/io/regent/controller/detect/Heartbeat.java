@@ -7,7 +7,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.regent.controller.loop.PeerWatch.ConnectionState;
+import io.regent.controller.port.PeerWatch.ConnectionState;
+import io.regent.controller.transport.HostResolver;
 import io.regent.metadata.Endpoint;
 
 /**

@@ -1,8 +1,12 @@
 package io.regent.controller.link;
 
-import io.regent.controller.Announcements;
-import io.regent.controller.BrokerQuery;
 import io.regent.controller.Term;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.transport.BrokerConnection;
+import io.regent.controller.transport.BrokerResponse;
+import io.regent.controller.transport.BrokerTransport;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
@@ -43,7 +47,7 @@ final class BrokerChannel {
     private final Term term;
     private final int brokerId;
     private final BrokerTransport.EventLoop eventLoop;
-    private final UnansweredRequests shared;
+    private final TermContext shared;
     private final ChannelMetrics metrics;
     private final BiConsumer<PartitionSet, ClusterImage> whenLed;
     private final Consumer<PartitionSet> whenServed;
@@ -94,7 +98,7 @@ final class BrokerChannel {
             BrokerRegistration broker,
             LinkSettings settings,
             BrokerTransport.EventLoop eventLoop,
-            UnansweredRequests shared,
+            TermContext shared,
             ChannelMetrics metrics,
             BiConsumer<PartitionSet, ClusterImage> whenLed,
             Consumer<PartitionSet> whenServed) {

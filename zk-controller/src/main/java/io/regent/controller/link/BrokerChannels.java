@@ -1,11 +1,15 @@
 package io.regent.controller.link;
 
 import io.netty.resolver.AddressResolverGroup;
-import io.regent.controller.Announcements;
-import io.regent.controller.BrokerQuery;
 import io.regent.controller.Term;
-import io.regent.controller.loop.BrokerLink;
-import io.regent.controller.loop.LinkEvent;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.port.BrokerLink;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.BrokerConnection;
+import io.regent.controller.transport.BrokerTransport;
+import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.transport.NettyTransport;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
@@ -48,7 +52,7 @@ public final class BrokerChannels implements BrokerLink {
     private final Object distributing = new Object();
 
     private Consumer<LinkEvent> listener = event -> {};
-    private UnansweredRequests unanswered;
+    private TermContext unanswered;
     /** Whether the first decision of the term is completely announced. */
     private boolean isSettled;
     /** Whether the term has its first live brokers. One that registers after that has just started. */
@@ -92,7 +96,7 @@ public final class BrokerChannels implements BrokerLink {
     @Override
     public void setLiveBrokers(Term term, Collection<BrokerRegistration> live) {
         if (unanswered == null) {
-            unanswered = new UnansweredRequests(term, settings, listener);
+            unanswered = new TermContext(term, settings, listener);
         }
         Map<Integer, BrokerRegistration> wanted = new HashMap<>();
         settings.unregistered().ifPresent(controller -> wanted.put(controller.id(), controller));
@@ -198,7 +202,7 @@ public final class BrokerChannels implements BrokerLink {
         Set<Integer> addressed = new HashSet<>(announcements.leaderAndIsr().keySet());
         addressed.addAll(announcements.updateMetadata().keySet());
         addressed.addAll(announcements.stopReplicas().keySet());
-        UnansweredRequests current = unanswered;
+        TermContext current = unanswered;
         PartitionSet unserved = unserved(announcements);
         long deletions = current.deletedTopics().record(announcements);
         // Counts as unanswered itself until every channel has its part; otherwise AllAnswered could be reported too

@@ -1,7 +1,9 @@
 package io.regent.controller.link;
 
-import io.regent.controller.StopReplica;
 import io.regent.controller.Term;
+import io.regent.controller.decision.StopReplica;
+import io.regent.controller.transport.Body;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;

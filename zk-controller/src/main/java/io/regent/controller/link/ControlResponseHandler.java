@@ -1,9 +1,10 @@
 package io.regent.controller.link;
 
-import io.regent.controller.Event;
-import io.regent.controller.StopReplica;
 import io.regent.controller.Term;
-import io.regent.controller.loop.LinkEvent;
+import io.regent.controller.decision.StopReplica;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.BrokerResponse;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
@@ -28,9 +29,9 @@ final class ControlResponseHandler {
 
     private final Term term;
     private final BrokerRegistration broker;
-    private final UnansweredRequests unanswered;
+    private final TermContext unanswered;
 
-    ControlResponseHandler(Term term, BrokerRegistration broker, UnansweredRequests unanswered) {
+    ControlResponseHandler(Term term, BrokerRegistration broker, TermContext unanswered) {
         this.term = term;
         this.broker = broker;
         this.unanswered = unanswered;

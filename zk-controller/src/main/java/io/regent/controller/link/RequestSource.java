@@ -1,6 +1,9 @@
 package io.regent.controller.link;
 
 import io.regent.controller.Term;
+import io.regent.controller.transport.Body;
+import io.regent.controller.transport.BrokerConnection;
+import io.regent.controller.transport.BrokerResponse;
 import io.regent.metadata.BrokerRegistration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,7 +44,7 @@ final class RequestSource {
     /** A request and the batch that it was made from. */
     record Outgoing(Outbox.Batch batch, Body body) {}
 
-    RequestSource(BrokerRegistration broker, UnansweredRequests shared, Outbox outbox) {
+    RequestSource(BrokerRegistration broker, TermContext shared, Outbox outbox) {
         this.term = shared.term();
         this.brokerId = broker.id();
         this.brokerEpoch = broker.epoch();

@@ -1,7 +1,10 @@
 package io.regent.controller.link;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.regent.controller.Announcements;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.transport.Body;
+import io.regent.controller.transport.BrokerResponse;
+import io.regent.controller.transport.RequestFrame;
 import io.regent.metadata.BrokerRegistration;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,7 +37,7 @@ final class SimulatedBroker {
     private final Outbox outbox;
     private final ControlResponseHandler answers;
 
-    SimulatedBroker(BrokerRegistration broker, UnansweredRequests unanswered, int maxRequestBytes) {
+    SimulatedBroker(BrokerRegistration broker, TermContext unanswered, int maxRequestBytes) {
         this.broker = broker;
         this.outbox = new Outbox(broker.id(), maxRequestBytes);
         this.requests = new RequestSource(broker, unanswered, outbox);

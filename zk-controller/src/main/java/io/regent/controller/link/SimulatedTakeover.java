@@ -2,19 +2,21 @@ package io.regent.controller.link;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.regent.controller.Commit;
 import io.regent.controller.Controller;
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerRequests.PartitionChange;
-import io.regent.controller.ControllerRequests.TopicRef;
 import io.regent.controller.ControllerSettings;
-import io.regent.controller.Decision;
-import io.regent.controller.DecisionCheck;
-import io.regent.controller.Event;
-import io.regent.controller.Outcome;
 import io.regent.controller.Term;
-import io.regent.controller.Write;
-import io.regent.controller.loop.LinkEvent;
+import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.DecisionCheck;
+import io.regent.controller.decision.Write;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.PartitionChange;
+import io.regent.controller.event.ControllerRequests.TopicRef;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.Body;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -129,7 +131,7 @@ public final class SimulatedTakeover {
         private final Cluster cluster;
         private final int epoch;
         private final Controller core;
-        private final UnansweredRequests unanswered;
+        private final TermContext unanswered;
         private final Consumer<Body> witness;
         private final Deque<Event> answers = new ArrayDeque<>();
         private final List<SimulatedBroker> brokers = new ArrayList<>();
@@ -139,7 +141,7 @@ public final class SimulatedTakeover {
             Term term = new Term(link.nodeId(), epoch, epoch);
             this.cluster = cluster;
             this.epoch = epoch;
-            this.unanswered = new UnansweredRequests(term, link, this::onLinkEvent);
+            this.unanswered = new TermContext(term, link, this::onLinkEvent);
             this.core = new Controller(controller, term, OptionalInt.empty());
             this.witness = witness;
         }

@@ -1,2 +1,2 @@
-/** Sends the controller's requests to the brokers over Netty, with one connection and one queue for each broker. */
+/** Sends the controller's requests to the brokers, with one channel and one queue for each broker. */
 package io.regent.controller.link;

@@ -1,13 +1,15 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Announcements;
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Decision;
-import io.regent.controller.DecisionCheck;
-import io.regent.controller.Event;
 import io.regent.controller.PendingElections;
 import io.regent.controller.Term;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.DecisionCheck;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.ClusterImage;

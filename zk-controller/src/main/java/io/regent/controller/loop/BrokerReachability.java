@@ -1,5 +1,7 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.List;

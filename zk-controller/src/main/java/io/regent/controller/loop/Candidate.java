@@ -1,6 +1,9 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.Term;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.slf4j.Logger;

@@ -2,10 +2,12 @@ package io.regent.controller.loop;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
-import io.regent.controller.Announcements;
-import io.regent.controller.Commit;
 import io.regent.controller.Term;
-import io.regent.controller.WriteLimits;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.Timers;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;

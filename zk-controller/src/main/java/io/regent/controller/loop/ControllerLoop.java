@@ -1,8 +1,12 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Event;
 import io.regent.controller.Term;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.List;

@@ -1,7 +1,12 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Event;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.BrokerLink;
+import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.Timers;
 import io.regent.controller.threads.EssentialThreads;
 import java.util.List;
 import java.util.OptionalInt;

@@ -1,11 +1,11 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Announcements;
-import io.regent.controller.Commit;
 import io.regent.controller.Controller;
-import io.regent.controller.Decision;
-import io.regent.controller.Event;
 import io.regent.controller.Term;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Collection;

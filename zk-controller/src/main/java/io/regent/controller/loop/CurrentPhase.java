@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.port.Timers;
 import java.util.function.Consumer;
 
 /**

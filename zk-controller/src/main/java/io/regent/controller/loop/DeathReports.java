@@ -1,5 +1,7 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.PeerWatch;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,7 +1,10 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Event;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
 import java.util.concurrent.CompletableFuture;
 
 /** A message in the inbox of a {@link ControllerLoop}. Immutable. */

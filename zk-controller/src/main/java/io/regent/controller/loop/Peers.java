@@ -1,5 +1,7 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;

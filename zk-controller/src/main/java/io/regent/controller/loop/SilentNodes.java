@@ -1,5 +1,8 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
 import io.regent.metadata.BrokerRegistration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,9 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Decision;
-import io.regent.controller.Event;
 import io.regent.controller.Term;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.Timers;
 import io.regent.metadata.ClusterImage;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,5 +1,7 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.Timers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Decision;
-import io.regent.controller.Event;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
 
 /** Receives the progress of a term, for the timeline and the metrics. Called by the loop. */
 interface TermObserver {

@@ -1,6 +1,7 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.Term;
+import io.regent.controller.port.PeerWatch;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.controller.GivenBrokers;
-import io.regent.controller.loop.PeerWatch.ConnectionState;
-import io.regent.controller.loop.PeerWatch.Dead;
-import io.regent.controller.loop.PeerWatch.Report;
-import io.regent.controller.loop.PeerWatch.Revived;
-import io.regent.controller.loop.PeerWatch.Silence;
-import io.regent.controller.loop.PeerWatch.Silent;
+import io.regent.controller.port.PeerWatch.ConnectionState;
+import io.regent.controller.port.PeerWatch.Dead;
+import io.regent.controller.port.PeerWatch.Report;
+import io.regent.controller.port.PeerWatch.Revived;
+import io.regent.controller.port.PeerWatch.Silence;
+import io.regent.controller.port.PeerWatch.Silent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.io.DataInputStream;

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.GivenBrokers;
-import io.regent.controller.loop.PeerWatch;
-import io.regent.controller.loop.PeerWatch.Report;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.PeerWatch.Report;
+import io.regent.controller.transport.HostResolver;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.io.IOException;

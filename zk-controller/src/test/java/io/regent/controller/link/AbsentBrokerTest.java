@@ -7,10 +7,11 @@ import static io.regent.controller.link.Fixtures.to1;
 import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Announcements;
-import io.regent.controller.NewReplicas;
 import io.regent.controller.Term;
-import io.regent.controller.loop.LinkEvent;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.NewReplicas;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionSet;

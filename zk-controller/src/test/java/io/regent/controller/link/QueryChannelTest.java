@@ -5,10 +5,11 @@ import static io.regent.controller.link.Fixtures.image;
 import static io.regent.controller.link.Fixtures.to1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.BrokerQuery;
-import io.regent.controller.Event;
 import io.regent.controller.Term;
-import io.regent.controller.loop.LinkEvent;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;

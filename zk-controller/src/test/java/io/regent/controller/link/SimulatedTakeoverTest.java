@@ -3,7 +3,9 @@ package io.regent.controller.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.ControllerSettings;
-import io.regent.controller.Write;
+import io.regent.controller.decision.Write;
+import io.regent.controller.transport.Body;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;

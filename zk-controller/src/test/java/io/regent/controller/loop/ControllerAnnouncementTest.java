@@ -6,6 +6,7 @@ import io.regent.controller.Controller;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionSet;
 import java.util.Map;

@@ -3,11 +3,13 @@ package io.regent.controller.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Event;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;

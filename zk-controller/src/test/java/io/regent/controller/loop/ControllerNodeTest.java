@@ -3,6 +3,7 @@ package io.regent.controller.loop;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.ControllerSettings;
+import io.regent.controller.port.StoreEvent;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

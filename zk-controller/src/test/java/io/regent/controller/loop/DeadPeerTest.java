@@ -2,7 +2,8 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Event;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.StoreEvent;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;

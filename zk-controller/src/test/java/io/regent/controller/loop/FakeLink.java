@@ -1,8 +1,10 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Announcements;
-import io.regent.controller.BrokerQuery;
 import io.regent.controller.Term;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.port.BrokerLink;
+import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import java.util.ArrayList;
 import java.util.Collection;

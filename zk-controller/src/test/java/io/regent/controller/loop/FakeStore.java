@@ -1,7 +1,10 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.Term;
-import io.regent.controller.Write;
+import io.regent.controller.decision.Write;
+import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,8 @@ package io.regent.controller.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.ControllerSettings;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.StoreEvent;
 import org.junit.jupiter.api.AfterEach;
 
 /** A loop with fake ports and a fake clock, which runs on the test's thread. */

@@ -1,8 +1,9 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Event;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Arrays;

@@ -2,10 +2,11 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerResponse;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.ArrayList;

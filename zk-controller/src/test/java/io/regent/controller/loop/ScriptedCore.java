@@ -1,15 +1,15 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Announcements;
-import io.regent.controller.Commit;
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Decision;
-import io.regent.controller.Event;
-import io.regent.controller.FollowUps;
-import io.regent.controller.NewReplicas;
-import io.regent.controller.Outcome;
-import io.regent.controller.Write;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.FollowUps;
+import io.regent.controller.decision.NewReplicas;
+import io.regent.controller.decision.Write;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.ClusterImage;

@@ -3,7 +3,11 @@ package io.regent.controller.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.ControllerSettings;
-import io.regent.controller.Event;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
+import io.regent.controller.port.SilenceReportsTest;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.RegistrationMark;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.port.PeerWatch;
 import org.junit.jupiter.api.Test;
 
 class TermHistoryTest {

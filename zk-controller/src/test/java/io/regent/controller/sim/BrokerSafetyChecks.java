@@ -1,6 +1,6 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.ErrorCode;
+import io.regent.controller.event.ErrorCode;
 import io.regent.metadata.PartitionId;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.regent.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerRequests.NewTopic;
-import io.regent.controller.ControllerRequests.RandomValues;
-import io.regent.controller.ControllerRequests.TopicRef;
-import io.regent.controller.Event;
-import io.regent.controller.Outcome;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.NewTopic;
+import io.regent.controller.event.ControllerRequests.RandomValues;
+import io.regent.controller.event.ControllerRequests.TopicRef;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;

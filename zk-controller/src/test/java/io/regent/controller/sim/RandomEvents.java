@@ -1,13 +1,13 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerRequests.ElectionType;
-import io.regent.controller.ControllerRequests.MorePartitions;
-import io.regent.controller.ControllerRequests.NewTopic;
-import io.regent.controller.ControllerRequests.RandomValues;
-import io.regent.controller.ControllerRequests.TopicRef;
-import io.regent.controller.Event;
-import io.regent.controller.Outcome;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.ElectionType;
+import io.regent.controller.event.ControllerRequests.MorePartitions;
+import io.regent.controller.event.ControllerRequests.NewTopic;
+import io.regent.controller.event.ControllerRequests.RandomValues;
+import io.regent.controller.event.ControllerRequests.TopicRef;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;

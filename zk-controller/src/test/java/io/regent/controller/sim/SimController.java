@@ -2,12 +2,12 @@ package io.regent.controller.sim;
 
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.link.BrokerChannels;
-import io.regent.controller.link.LinkSettings;
 import io.regent.controller.loop.ControllerLoop;
 import io.regent.controller.loop.ControllerMetrics;
-import io.regent.controller.loop.LoopPorts;
 import io.regent.controller.loop.NodeSettings;
-import io.regent.controller.loop.PeerWatch;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;

@@ -1,8 +1,8 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.link.Body;
-import io.regent.controller.link.BrokerConnection;
-import io.regent.controller.link.BrokerResponse;
+import io.regent.controller.transport.Body;
+import io.regent.controller.transport.BrokerConnection;
+import io.regent.controller.transport.BrokerResponse;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import java.io.IOException;

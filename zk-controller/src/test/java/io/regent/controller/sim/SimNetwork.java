@@ -1,7 +1,7 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Event;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

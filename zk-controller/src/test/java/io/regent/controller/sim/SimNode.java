@@ -1,8 +1,8 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.ControllerRequests;
+import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.loop.ControllerLoop;
-import io.regent.controller.loop.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.BrokerRegistrar;

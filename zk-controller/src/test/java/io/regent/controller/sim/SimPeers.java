@@ -1,6 +1,6 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.loop.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;
 import java.util.Map;

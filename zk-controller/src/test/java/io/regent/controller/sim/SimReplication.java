@@ -1,10 +1,10 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerRequests.PartitionChange;
-import io.regent.controller.ControllerRequests.TopicRef;
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.ErrorCode;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.PartitionChange;
+import io.regent.controller.event.ControllerRequests.TopicRef;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.ErrorCode;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;

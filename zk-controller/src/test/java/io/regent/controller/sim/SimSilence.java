@@ -1,6 +1,6 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.loop.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.loop.Timers;
+import io.regent.controller.port.Timers;
 import io.regent.controller.zk.client.SessionThread;
 import java.util.ArrayDeque;
 import java.util.Deque;

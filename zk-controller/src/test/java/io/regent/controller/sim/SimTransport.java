@@ -1,7 +1,7 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.link.BrokerConnection;
-import io.regent.controller.link.BrokerTransport;
+import io.regent.controller.transport.BrokerConnection;
+import io.regent.controller.transport.BrokerTransport;
 import io.regent.metadata.Endpoint;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Event;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
 import io.regent.controller.loop.Candidacy;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.ClusterZnodes;

@@ -2,10 +2,10 @@ package io.regent.broker.api.topic;
 
 import io.regent.broker.api.controller.ControllerTypes;
 import io.regent.broker.api.controller.LocalController;
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.ErrorCode;
-import io.regent.controller.Outcome;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.ErrorCode;
+import io.regent.controller.event.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.api.controller.LocalController;
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.Event;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.cache;
 
 import com.google.common.collect.Lists;
-import io.regent.controller.Event.ObservedTopic;
+import io.regent.controller.event.Event.ObservedTopic;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.PlainClientConfig;
 import io.regent.controller.zk.client.ZkFailure;

@@ -1,6 +1,6 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.WriteLimits;
+import io.regent.controller.decision.WriteLimits;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.RetriedCall;
 import io.regent.controller.zk.client.ZkFailure;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.loop.PeerWatch;
-import io.regent.controller.loop.SilenceReports;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;

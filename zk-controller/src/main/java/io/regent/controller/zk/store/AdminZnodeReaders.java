@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.Event;
-import io.regent.controller.ReadZnode;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.ReadZnode;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.store.ZnodeReader.Found;

@@ -1,8 +1,8 @@
 package io.regent.controller.zk.store;
 
 import io.regent.controller.Term;
-import io.regent.controller.Write;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.decision.Write;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.Event;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.client.WatchedZnode;
 import io.regent.controller.zk.client.ZkHandle;
@@ -12,7 +12,7 @@ import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.ProducerIdBlock;
-import io.regent.metadata.ReassignmentOrders;
+import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.TopicDeletion;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;
@@ -61,7 +61,7 @@ final class ControllerWatches {
     private final WatchedZnode<Optional<Znode>> epoch;
     private final WatchedZnode<StoreEvent.BrokersObserved> brokers;
     private final WatchedZnode<List<String>> deletions;
-    private final WatchedZnode<ReassignmentOrders> reassignments;
+    private final WatchedZnode<RequestedReassignments> reassignments;
     private final WatchedZnode<Event.BrokerConfigObserved> brokerConfig;
     private final WatchedZnode<ZnodeCopy<ProducerIdBlock>> producerIds;
     private final WatchedZnode<ZnodeCopy<FinalizedFeatures>> features;
@@ -151,16 +151,16 @@ final class ControllerWatches {
         reassignments = addImagePart(
                 ReassignPartitionsZnode.PATH,
                 AddWatchMode.PERSISTENT,
-                ReassignmentOrders.NONE,
+                RequestedReassignments.NONE,
                 handle -> reader.read(
                                 handle,
                                 ReassignPartitionsZnode.PATH,
                                 znode -> ReassignPartitionsZnode.decode(znode.data()))
-                        .thenApply(found -> found.map(read -> ReassignmentOrders.read(
+                        .thenApply(found -> found.map(read -> RequestedReassignments.read(
                                         read.content(),
                                         read.znode().czxid(),
                                         read.znode().version()))
-                                .orElse(ReassignmentOrders.NONE)),
+                                .orElse(RequestedReassignments.NONE)),
                 orders -> new StoreEvent.Observed(new Event.ReassignmentsObserved(orders)));
         brokerConfig = addImagePart(
                 ConfigZnode.EntityType.BROKERS.parent(),

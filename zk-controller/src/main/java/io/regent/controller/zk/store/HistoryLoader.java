@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
 import com.google.common.collect.Lists;
-import io.regent.controller.StoredHistory;
+import io.regent.controller.event.StoredHistory;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;

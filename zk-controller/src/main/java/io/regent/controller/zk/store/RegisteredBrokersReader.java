@@ -1,6 +1,6 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.store.ZnodeReader.Found;
 import io.regent.metadata.BrokerRegistration;

@@ -1,6 +1,6 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.Write;
+import io.regent.controller.decision.Write;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.Znode;

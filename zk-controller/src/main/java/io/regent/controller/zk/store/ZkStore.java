@@ -1,13 +1,13 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.Event;
-import io.regent.controller.Event.ObservedTopic;
-import io.regent.controller.StoredHistory;
 import io.regent.controller.Term;
-import io.regent.controller.Write;
-import io.regent.controller.loop.CoordinationStore;
-import io.regent.controller.loop.PeerWatch;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.decision.Write;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Event.ObservedTopic;
+import io.regent.controller.event.StoredHistory;
+import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.cache.TopicCache;
 import io.regent.controller.zk.cache.TopicCacheListener;

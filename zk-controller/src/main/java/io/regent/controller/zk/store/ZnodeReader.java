@@ -1,6 +1,6 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.ReadZnode;
+import io.regent.controller.event.ReadZnode;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;

@@ -3,11 +3,11 @@ package io.regent.controller.zk.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.Event;
-import io.regent.controller.Event.ObservedTopic;
 import io.regent.controller.Term;
-import io.regent.controller.Write;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.decision.Write;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Event.ObservedTopic;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZooKeeperSession;

@@ -2,12 +2,12 @@ package io.regent.controller.zk.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Event;
 import io.regent.controller.GivenBrokers;
-import io.regent.controller.StoredHistory;
 import io.regent.controller.Term;
-import io.regent.controller.Write;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.decision.Write;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.StoredHistory;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ZkEnvironment;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;

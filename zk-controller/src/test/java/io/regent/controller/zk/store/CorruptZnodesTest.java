@@ -3,10 +3,10 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerResponse;
-import io.regent.controller.ErrorCode;
-import io.regent.controller.Outcome;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.ErrorCode;
+import io.regent.controller.event.Outcome;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.metadata.PartitionId;
 import java.lang.management.ManagementFactory;

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.GivenBrokers;
-import io.regent.controller.detect.HostResolver;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.FakeBroker;
-import io.regent.controller.link.LinkSettings;
 import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NodeSettings;
-import io.regent.controller.loop.PeerWatch;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;

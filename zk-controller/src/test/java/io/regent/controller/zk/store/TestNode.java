@@ -1,19 +1,19 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.ControllerRequests;
-import io.regent.controller.ControllerResponse;
 import io.regent.controller.ControllerSettings;
-import io.regent.controller.Event;
 import io.regent.controller.GivenBrokers;
-import io.regent.controller.Outcome;
-import io.regent.controller.detect.HostResolver;
+import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.FakeBroker;
-import io.regent.controller.link.LinkSettings;
 import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NodeSettings;
-import io.regent.controller.loop.PeerWatch;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.Term;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.LossyProxy;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZooKeeperSession;

@@ -2,7 +2,7 @@ package io.regent.controller.zk.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.SimulatedZkEnvironment;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZkHandle;

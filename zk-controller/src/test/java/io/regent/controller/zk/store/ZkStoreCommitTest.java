@@ -2,10 +2,10 @@ package io.regent.controller.zk.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Event;
 import io.regent.controller.Term;
-import io.regent.controller.Write;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.decision.Write;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ZkFixture;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZooKeeperSession;

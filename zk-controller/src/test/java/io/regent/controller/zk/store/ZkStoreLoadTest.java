@@ -2,8 +2,8 @@ package io.regent.controller.zk.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Event;
-import io.regent.controller.loop.StoreEvent;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;

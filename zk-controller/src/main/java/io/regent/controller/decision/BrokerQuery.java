@@ -1,0 +1,31 @@
+package io.regent.controller.decision;
+
+import io.regent.controller.event.Event;
+import io.regent.metadata.PartitionId;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Something that the controller needs to know from one registration of a broker. It changes nothing there. Immutable. */
+public sealed interface BrokerQuery {
+
+    int brokerId();
+
+    long brokerEpoch();
+
+    /**
+     * Where the broker's logs of these partitions end. Answered by {@link Event.LogEndsAnswered}, at once or in parts.
+     *
+     * @param number tells the answers to this query from those to earlier ones
+     * @param leaderEpochs the current leader epoch of each partition; no log has a higher one
+     */
+    record LogEnds(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, Integer> leaderEpochs)
+            implements BrokerQuery {
+        public LogEnds {
+            leaderEpochs = Collections.unmodifiableSortedMap(new TreeMap<>(leaderEpochs));
+        }
+    }
+
+    /** The broker's static settings, which ZooKeeper lacks. Answered by {@link Event.SettingsAnswered}. */
+    record Settings(int brokerId, long brokerEpoch) implements BrokerQuery {}
+}

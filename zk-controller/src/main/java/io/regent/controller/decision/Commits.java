@@ -1,0 +1,238 @@
+package io.regent.controller.decision;
+
+import io.regent.controller.event.ControllerResponse;
+import io.regent.metadata.ClusterDelta;
+import io.regent.metadata.PartitionGroup;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionSet;
+import io.regent.metadata.TopicImage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Divides a decision into commits: small enough for ZooKeeper, each with what may be announced once it is durable, in an
+ * order in which a crash between any two leaves nothing that the next term cannot go on from. Each commit is made when it
+ * is taken, so that the first is on its way to ZooKeeper before the last exists. Pure in what it makes; used for one
+ * decision, by one thread.
+ *
+ * <p>The active controller and the live brokers are announced first, as this needs no write. Then topics, each before its partitions; and
+ * of the partitions of all of them first those that get another leader, as no client can write to these until then. Topics
+ * that are gone are deleted after those and the reassignment orders; then come the known brokers, the cluster-wide znodes, and the orders and notifications
+ * that are done with. What else is sent to brokers comes last.
+ */
+public final class Commits implements Iterator<Commit> {
+
+    /**
+     * A controlled shutdown changes its partitions in about so many portions. A partition takes no writes until all its replicas have their
+     * new roles, and that takes the longer the more partitions change with it.
+     */
+    private static final int SHUTDOWN_PORTIONS = 8;
+
+    /** For fewer partitions a request costs more than what it orders. */
+    private static final int SMALLEST_PORTION = 8;
+
+    private final int portion;
+    private final ClusterDelta delta;
+    private final BrokerNotifications notifications;
+    private final PartitionSet touched;
+    private final ClaimWrites claims;
+    /** What each part of the decision adds to the commits, in order; the topics are so many parts. */
+    private final Iterator<Runnable> parts;
+    /** Made and not yet taken: what a single part made. */
+    private final Deque<Commit> made = new ArrayDeque<>();
+
+    private List<Write> writes = new ArrayList<>();
+    private int bytes;
+
+    /** How many writes of claims the open commit gets when it is closed. */
+    private int reservedWrites;
+
+    private int changedInPortion;
+    /** How many of the writes are states of partitions that keep their leader. */
+    private int followerWrites;
+
+    private final PartitionSet.Builder partitions = PartitionSet.builder();
+    private List<String> deletionsBegun = new ArrayList<>();
+
+    /** @param unregistered the active controller where it is no broker; it gets metadata like one */
+    public Commits(Decision decision, OptionalInt unregistered) {
+        this.delta = decision.delta();
+        this.notifications = new BrokerNotifications(decision, unregistered);
+        this.touched = delta.partitions();
+        this.claims = new ClaimWrites(delta);
+        Set<Integer> restarted = decision.followUps().restarted();
+        this.portion = decision.response().orElse(null) instanceof ControllerResponse.ShutdownProgress
+                ? Math.max(SMALLEST_PORTION, Math.ceilDiv(touched.size(), SHUTDOWN_PORTIONS))
+                : Integer.MAX_VALUE;
+        this.parts = Stream.of(
+                        Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
+                        Stream.<Runnable>of(() -> put(ZnodeChanges.ofKnownBrokersExcept(restarted, delta))),
+                        delta.topics().stream().<Runnable>map(name -> () -> addTopic(name)),
+                        delta.topics().stream().<Runnable>map(name -> () -> addPartitions(name, false)),
+                        Stream.<Runnable>of(this::close, this::addRemainingClaims, this::close),
+                        // An order is crossed out only when all that came of it is written.
+                        Stream.<Runnable>of(() -> add(ZnodeChanges.ofOrders(delta), notifications.none())),
+                        delta.topics().stream()
+                                .<Runnable>map(
+                                        name -> () -> add(ZnodeChanges.deletes(name, delta), notifications.none())),
+                        Stream.<Runnable>of(() -> add(new Commit(
+                                ZnodeChanges.ofRestarted(restarted, delta), notifications.none(), false, false, true))),
+                        Stream.<Runnable>of(() -> add(ZnodeChanges.ofClusterWideState(delta), notifications.none())),
+                        // An order or notification goes only when all that came of it is written.
+                        decision.followUps().znodesToDelete().stream()
+                                .<Runnable>map(znode -> () -> put(List.of(new Write.DeleteIfUnchanged(znode)))),
+                        Stream.<Runnable>of(this::close, () -> add(List.of(), notifications.remaining())))
+                .flatMap(each -> each)
+                .iterator();
+    }
+
+    @Override
+    public boolean hasNext() {
+        while (made.isEmpty() && parts.hasNext()) {
+            parts.next().run();
+        }
+        return !made.isEmpty();
+    }
+
+    @Override
+    public Commit next() {
+        if (!hasNext()) {
+            throw new NoSuchElementException("the decision has no more commits");
+        }
+        return made.remove();
+    }
+
+    private void addTopic(String name) {
+        Optional<TopicImage> topic = delta.after().topic(name);
+        if (topic.isPresent()) {
+            put(ZnodeChanges.ofTopic(topic.get(), delta));
+            if (delta.after().isBeingDeleted(name) && !delta.before().isBeingDeleted(name)) {
+                deletionsBegun.add(name);
+            }
+            addPartitions(name, true);
+        }
+    }
+
+    /** @param withNewLeader whether to add those that get another leader, or the others */
+    private void addPartitions(String name, boolean withNewLeader) {
+        Optional<TopicImage> topic = delta.after().topic(name);
+        if (topic.isPresent()) {
+            Optional<TopicImage> before = delta.before().topic(name);
+            BitSet numbers = new BitSet();
+            touched.forEachOf(name, number -> {
+                int leaderBefore = ZnodeChanges.stateIn(before, number).leader();
+                numbers.set(number, withNewLeader == (topic.get().state(number).leader() != leaderBefore));
+            });
+            // One request of a producer has many partitions of a topic: in two portions they would wait twice.
+            reserveInPortion(numbers.cardinality());
+            for (int number = numbers.nextSetBit(0); number >= 0; number = numbers.nextSetBit(number + 1)) {
+                List<Write> state = ZnodeChanges.ofPartition(before, topic.get(), number);
+                if (!state.isEmpty()) {
+                    reserveInPortion(1);
+                    changedInPortion++;
+                }
+                PartitionId partition = new PartitionId(name, number);
+                if (claims.hasAny() && claims.concerns(partition)) {
+                    putWithClaims(state, PartitionGroup.of(partition));
+                    claims.add(partition);
+                } else {
+                    put(state);
+                }
+                followerWrites += withNewLeader ? 0 : state.size();
+                partitions.add(name, number);
+            }
+        }
+    }
+
+    /** Begins the next portion unless so many partitions fit into this one. */
+    private void reserveInPortion(int count) {
+        if (changedInPortion > 0 && count > portion - changedInPortion) {
+            close(true);
+            changedInPortion = 0;
+        }
+    }
+
+    private void addRemainingClaims() {
+        for (PartitionGroup group : claims.rest()) {
+            putWithClaims(List.of(), group);
+            claims.addAll(group);
+        }
+    }
+
+    /** Adds writes that belong together to the open commit, or begins another where they no longer fit. */
+    private void put(List<Write> together) {
+        int size = sizeBytes(together);
+        closeUnlessRoomFor(together.size(), size);
+        writes.addAll(together);
+        bytes += size;
+    }
+
+    /** The same, with room for the claims of this group in the same commit. */
+    private void putWithClaims(List<Write> together, PartitionGroup group) {
+        int claimBytes = claims.maxBytes(group);
+        closeUnlessRoomFor(together.size(), sizeBytes(together));
+        if (!claims.isOpen(group)) {
+            closeUnlessRoomFor(together.size() + 1, sizeBytes(together) + claimBytes);
+            reservedWrites++;
+            bytes += claimBytes;
+        }
+        writes.addAll(together);
+        bytes += sizeBytes(together);
+    }
+
+    private static int sizeBytes(List<Write> together) {
+        int size = 0;
+        for (Write write : together) {
+            size += write.sizeBytes();
+        }
+        return size;
+    }
+
+    private void closeUnlessRoomFor(int count, int size) {
+        if (writes.size() + reservedWrites + count > WriteLimits.MAX_COMMIT_WRITES
+                || bytes + size > WriteLimits.MAX_COMMIT_BYTES) {
+            close();
+        }
+    }
+
+    private void close() {
+        close(false);
+    }
+
+    private void close(boolean endsPortion) {
+        boolean followersOnly = !writes.isEmpty() && followerWrites == writes.size();
+        List<Write> claimWrites = claims.close();
+        boolean overwritesClaims = !claimWrites.stream().allMatch(Write.Create.class::isInstance);
+        writes.addAll(claimWrites);
+        add(new Commit(
+                writes,
+                notifications.of(partitions.build(), deletionsBegun),
+                followersOnly,
+                endsPortion,
+                overwritesClaims));
+        reservedWrites = 0;
+        writes = new ArrayList<>();
+        deletionsBegun = new ArrayList<>();
+        bytes = 0;
+        followerWrites = 0;
+    }
+
+    private void add(List<Write> what, Announcements announcements) {
+        add(new Commit(what, announcements, false));
+    }
+
+    private void add(Commit commit) {
+        if (!commit.writes().isEmpty() || !commit.announcements().isEmpty()) {
+            made.add(commit);
+        }
+    }
+}

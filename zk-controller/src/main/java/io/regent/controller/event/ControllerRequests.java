@@ -1,0 +1,182 @@
+package io.regent.controller.event;
+
+import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/** The requests to the controller. They bring the random values that a decision needs, as the core makes none. */
+public final class ControllerRequests {
+
+    private ControllerRequests() {}
+
+    /** Create topics. Answered by {@link ControllerResponse.TopicsCreated}. */
+    public record CreateTopics(List<NewTopic> topics, boolean validateOnly) implements Event.Request {
+        public CreateTopics {
+            topics = List.copyOf(topics);
+        }
+    }
+
+    /**
+     * A topic to create.
+     *
+     * @param partitions how many, or {@link #DEFAULT} for the node's default
+     * @param replicationFactor how many replicas each, or {@link #DEFAULT} for the node's default
+     * @param assignments the replicas by partition where the client places them itself; else empty
+     * @param config the overrides of its configuration
+     * @param configOutcome what the edge, which knows Kafka's configuration keys, found about the overrides
+     * @param random chosen outside of the core, which knows no randomness
+     */
+    public record NewTopic(
+            String name,
+            int partitions,
+            short replicationFactor,
+            SortedMap<Integer, List<Integer>> assignments,
+            Map<String, String> config,
+            Outcome configOutcome,
+            RandomValues random) {}
+
+    /**
+     * The two random choices behind a topic.
+     *
+     * @param id its id
+     * @param placementSeed where the placement of its replicas starts; any number
+     */
+    public record RandomValues(TopicId id, int placementSeed) {}
+
+    /** Stands for "the node's default" in {@link NewTopic}. */
+    public static final short DEFAULT = -1;
+
+    /** Give topics more partitions. Answered by {@link ControllerResponse.PartitionsCreated}. */
+    public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly) implements Event.Request {
+        public CreatePartitions {
+            topics = List.copyOf(topics);
+        }
+    }
+
+    /**
+     * A topic to expand.
+     *
+     * @param totalCount how many partitions it shall have
+     * @param assignments the replicas of each new partition in order, where the client places them itself
+     */
+    public record MorePartitions(String topic, int totalCount, Optional<List<List<Integer>>> assignments) {}
+
+    /** Delete topics. Answered by {@link ControllerResponse.TopicsDeleted}, in this order. */
+    public record DeleteTopics(List<TopicRef> topics) implements Event.Request {
+        public DeleteTopics {
+            topics = List.copyOf(topics);
+        }
+    }
+
+    /** A topic that is named by its name, or where that is empty by its id. */
+    public record TopicRef(String name, TopicId id) {
+
+        public static TopicRef of(String name) {
+            return new TopicRef(name, TopicId.NONE);
+        }
+
+        public static TopicRef of(TopicId id) {
+            return new TopicRef("", id);
+        }
+
+        public boolean isById() {
+            return name.isEmpty();
+        }
+
+        @Override
+        public String toString() {
+            return isById() ? id.toString() : name;
+        }
+    }
+
+    /** How leaders are elected on request. */
+    public enum ElectionType {
+        /** The first replica, if it is alive and in sync. */
+        PREFERRED,
+        /** For partitions without a leader: any live replica, if need be outside the ISR. */
+        UNCLEAN
+    }
+
+    /**
+     * Elect leaders. Answered by {@link ControllerResponse.LeadersElected}.
+     *
+     * @param partitions which, as the client named them, be there such partitions or not; empty for all of the cluster
+     */
+    public record ElectLeaders(ElectionType type, Optional<SortedSet<PartitionId>> partitions)
+            implements Event.Request {}
+
+    /**
+     * Move partitions to other replicas, or cancel that (KIP-455). Answered by {@link ControllerResponse.ReassignmentsAltered}.
+     *
+     * @param targets by partition, the replicas it shall have as the client wrote them, or empty to cancel
+     */
+    public record AlterReassignments(SortedMap<PartitionId, Optional<Replicas>> targets) implements Event.Request {}
+
+    /**
+     * Which partitions are being reassigned (KIP-455). Answered by {@link ControllerResponse.ReassignmentsListed}.
+     *
+     * @param partitions which to look at, as the client named them, be there such partitions or not; empty for all of the
+     *     cluster
+     */
+    public record ListReassignments(Optional<SortedSet<PartitionId>> partitions) implements Event.Request {}
+
+    /**
+     * A leader changes the ISR of partitions it leads (KIP-497). Answered by {@link ControllerResponse.PartitionsAltered}.
+     *
+     * @param brokerId the leader's id
+     * @param brokerEpoch its broker epoch
+     */
+    public record AlterPartition(int brokerId, long brokerEpoch, List<PartitionChange> partitions)
+            implements Event.Request {
+        public AlterPartition {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /**
+     * What a leader wants of one partition.
+     *
+     * @param topic by name up to version 1 of the request, by id from version 2 on
+     * @param leaderEpoch the leader epoch it leads in
+     * @param partitionEpoch the version of the state znode it knows
+     * @param isr the ISR it wants, by broker id
+     * @param recovery whether it has recovered from an unclean election
+     * @param brokerEpochs by broker id, the broker epochs of the ISR's members (KIP-903), as far as it knows them: from
+     *     version 3 on
+     */
+    public record PartitionChange(
+            TopicRef topic,
+            int partition,
+            int leaderEpoch,
+            int partitionEpoch,
+            Replicas isr,
+            LeaderRecovery recovery,
+            Map<Integer, Long> brokerEpochs) {
+        public PartitionChange {
+            brokerEpochs = Map.copyOf(brokerEpochs);
+        }
+    }
+
+    /**
+     * A broker wants to shut down, and its leaders moved away first. Answered by {@link ControllerResponse.ShutdownProgress}.
+     *
+     * @param brokerEpoch its broker epoch, or {@link #ANY_EPOCH} from brokers that do not send it
+     */
+    public record Shutdown(int brokerId, long brokerEpoch) implements Event.Request {}
+
+    /**
+     * A broker needs producer ids (KIP-730). Answered by {@link ControllerResponse.ProducerIdsAllocated}.
+     *
+     * @param brokerEpoch its broker epoch
+     */
+    public record AllocateProducerIds(int brokerId, long brokerEpoch) implements Event.Request {}
+
+    /** The broker epoch of requests that carry none. */
+    public static final long ANY_EPOCH = -1;
+}

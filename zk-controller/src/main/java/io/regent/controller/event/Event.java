@@ -1,0 +1,276 @@
+package io.regent.controller.event;
+
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.decision.FollowUps;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.LogEnd;
+import io.regent.metadata.MinIsrOverrides;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionSet;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.ProducerIdBlock;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.RequestedReassignments;
+import io.regent.metadata.TopicId;
+import io.regent.metadata.TopicImage;
+import io.regent.metadata.ZnodeCopy;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+
+/** Something that happened, or was {@linkplain Request requested}: the controller decides one at a time. Immutable. */
+public sealed interface Event {
+
+    /** Whether older events of its kind, which still wait, are dropped, as this one has all that they have. Never so for requests. */
+    default boolean replacesOlder() {
+        return true;
+    }
+
+    /**
+     * A term began, with the cluster as ZooKeeper holds it. Always the first event of a term, and the only one that
+     * replaces the image.
+     *
+     * @param newIds an id, chosen at the edge, for each topic that lacks one
+     */
+    record ClusterLoaded(ClusterImage loaded, SortedMap<String, TopicId> newIds, StoredHistory history)
+            implements Event {
+
+        /** The beginning of a term that knows nothing of earlier ones. */
+        public ClusterLoaded(ClusterImage loaded, SortedMap<String, TopicId> newIds) {
+            this(loaded, newIds, StoredHistory.NONE);
+        }
+
+        /** The same over topics that all have their ids. */
+        public ClusterLoaded(ClusterImage loaded) {
+            this(loaded, Collections.emptySortedMap());
+        }
+    }
+
+    /**
+     * The registrations under {@code /brokers/ids}, all of them, from one reading. An observation replaces older ones
+     * that still wait.
+     *
+     * @param brokers those that live
+     * @param suspected the ids of those that a failure detector holds dead while their ZooKeeper session lasts; that may
+     *     turn out to be wrong. All other brokers are gone
+     */
+    record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> suspected) implements Event {
+        public BrokersObserved {
+            brokers = List.copyOf(brokers);
+            suspected = Set.copyOf(suspected);
+        }
+
+        /** All that are registered live. */
+        public BrokersObserved(List<BrokerRegistration> brokers) {
+            this(brokers, Set.of());
+        }
+    }
+
+    /**
+     * The children of {@code /admin/delete_topics}, all of them, from one reading. The store sends one after each change
+     * of them, also when it was this term that made it: a finished deletion is forgotten when its marker is seen gone.
+     */
+    record DeletionsObserved(Set<String> topics) implements Event {
+        public DeletionsObserved {
+            topics = Set.copyOf(topics);
+        }
+    }
+
+    /**
+     * What {@code /admin/reassign_partitions} holds, from one reading: sent after each change of it, also when this
+     * term made it.
+     *
+     * @param orders {@link RequestedReassignments#NONE} when there is no such znode, or it is invalid
+     */
+    record ReassignmentsObserved(RequestedReassignments orders) implements Event {
+        /** The wanted replicas by partition. */
+        public Optional<SortedMap<PartitionId, Replicas>> targets() {
+            return orders.targets();
+        }
+    }
+
+    /**
+     * Topics' znodes that are not as they were, from one reading; also when it was this term that wrote them. One that
+     * waits is not replaced by another, as each says only what changed.
+     */
+    record TopicsObserved(List<ObservedTopic> topics) implements Event {
+        public TopicsObserved {
+            topics = List.copyOf(topics);
+        }
+
+        @Override
+        public boolean replacesOlder() {
+            return false;
+        }
+    }
+
+    /**
+     * A topic's znode as it was read.
+     *
+     * @param idBefore the id that the znode of this name had at the reading before; {@link TopicId#NONE} when there was
+     *     no such znode, or it had none
+     * @param found the topic as its znode and its configuration hold it, without states of partitions; empty when it is
+     *     gone
+     * @param newId an id, chosen at the edge, for a topic that has none; else {@link TopicId#NONE}, as where the znode is
+     *     invalid and must not be written
+     */
+    record ObservedTopic(String name, TopicId idBefore, Optional<TopicImage> found, TopicId newId) {
+        /** Whether there is a znode, but an invalid one. */
+        public boolean isUnreadable() {
+            return found.isPresent() && !found.get().id().isPresent() && !newId.isPresent();
+        }
+    }
+
+    /**
+     * A broker answered a LeaderAndIsr request.
+     *
+     * @param brokerEpoch the epoch of the broker when it responded; a response with a stale epoch is ignored
+     * @param accepted the partitions that it serves now
+     * @param inFailedLogDirectory the partitions that it answered with KAFKA_STORAGE_ERROR
+     * @param refused the partitions that it will not serve for another reason, which does not go away by itself: it holds
+     *     the log of another topic of that name, say
+     */
+    record LeaderAndIsrAnswered(
+            int brokerId,
+            long brokerEpoch,
+            PartitionSet accepted,
+            PartitionSet inFailedLogDirectory,
+            PartitionSet refused)
+            implements Event {
+        /** An answer of a broker that serves all but what stands in a failed log directory. */
+        public LeaderAndIsrAnswered(
+                int brokerId, long brokerEpoch, PartitionSet accepted, PartitionSet inFailedLogDirectory) {
+            this(brokerId, brokerEpoch, accepted, inFailedLogDirectory, PartitionSet.EMPTY);
+        }
+
+        @Override
+        public boolean replacesOlder() {
+            return false;
+        }
+    }
+
+    /**
+     * A broker answered a StopReplica request that deletes replicas.
+     *
+     * @param brokerEpoch the epoch of the broker when it responded; a response with a stale epoch is ignored
+     * @param deleted the partitions whose log is gone; those that failed are left out, and stopped again when it restarts
+     */
+    record StopReplicaAnswered(int brokerId, long brokerEpoch, PartitionSet deleted) implements Event {
+        @Override
+        public boolean replacesOlder() {
+            return false;
+        }
+    }
+
+    /**
+     * A broker answered a {@link BrokerQuery.LogEnds}, for all of its partitions or for some.
+     *
+     * @param number that of the query
+     */
+    record LogEndsAnswered(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, LogEnd> ends)
+            implements Event {
+        @Override
+        public boolean replacesOlder() {
+            return false;
+        }
+    }
+
+    /**
+     * A broker answered a {@link BrokerQuery.Settings}.
+     *
+     * @param minIsr its {@code min.insync.replicas} without dynamic overrides; 1 if it does not tell
+     */
+    record SettingsAnswered(int brokerId, long brokerEpoch, int minIsr) implements Event {
+        @Override
+        public boolean replacesOlder() {
+            return false;
+        }
+    }
+
+    /**
+     * What {@code /admin/preferred_replica_election} holds: partitions whose preferred replica a tool wants to lead.
+     *
+     * @param order the znode, which goes when the elections are done
+     */
+    record PreferredElectionsObserved(List<PartitionId> partitions, ReadZnode order) implements Event {
+        public PreferredElectionsObserved {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /**
+     * The notifications under {@code /isr_change_notification}: leaders wrote states themselves, as they did before
+     * AlterPartition.
+     *
+     * @param states what the named partitions' znodes hold, read after the notifications
+     */
+    record IsrChangesObserved(List<ReadZnode> notifications, SortedMap<PartitionId, PartitionState> states)
+            implements Event {
+        public IsrChangesObserved {
+            notifications = List.copyOf(notifications);
+        }
+    }
+
+    /**
+     * The notifications under {@code /log_dir_event_notification}.
+     *
+     * @param brokers those that say that a log directory of theirs has failed
+     */
+    record LogDirEventsObserved(List<ReadZnode> notifications, Set<Integer> brokers) implements Event {
+        public LogDirEventsObserved {
+            notifications = List.copyOf(notifications);
+            brokers = Set.copyOf(brokers);
+        }
+    }
+
+    /**
+     * The overrides under {@code /config/topics} of those topics of which they have changed since the last observation.
+     */
+    record TopicConfigsObserved(SortedMap<String, Map<String, String>> overrides) implements Event {
+        @Override
+        public boolean replacesOlder() {
+            return false;
+        }
+    }
+
+    /**
+     * What {@code /config/brokers} holds.
+     *
+     * @param config for this node: its own entries over those for all brokers
+     */
+    record BrokerConfigObserved(Map<String, String> config, MinIsrOverrides minIsr) implements Event {}
+
+    /** What {@code /latest_producer_id_block} holds. */
+    record ProducerIdsObserved(ZnodeCopy<ProducerIdBlock> last) implements Event {}
+
+    /** What {@code /feature} holds. */
+    record FeaturesObserved(ZnodeCopy<FinalizedFeatures> features) implements Event {}
+
+    /** The waits of log comparisons that began at this tick or before are over. See {@link FollowUps#timeoutTick}. */
+    record ComparisonsTimedOut(long tick) implements Event {}
+
+    /** It is time to see whether leaders should move back to preferred replicas. */
+    record RebalanceDue() implements Event {}
+
+    /** A request of a client or a broker, which waits for its {@link ControllerResponse}. */
+    sealed interface Request extends Event
+            permits ControllerRequests.CreateTopics,
+                    ControllerRequests.CreatePartitions,
+                    ControllerRequests.DeleteTopics,
+                    ControllerRequests.ElectLeaders,
+                    ControllerRequests.AlterReassignments,
+                    ControllerRequests.ListReassignments,
+                    ControllerRequests.AlterPartition,
+                    ControllerRequests.AllocateProducerIds,
+                    ControllerRequests.Shutdown {
+        @Override
+        default boolean replacesOlder() {
+            return false;
+        }
+    }
+}

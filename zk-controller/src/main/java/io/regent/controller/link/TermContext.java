@@ -1,0 +1,64 @@
+package io.regent.controller.link;
+
+import io.regent.controller.Term;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.LinkSettings;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Counts the unanswered announcements of one term over all channels, and reports when there are none left. Also holds what else the
+ * channels share: the term, its request builder, its encoded metadata and its deleted topics. Any thread.
+ */
+final class TermContext {
+
+    private final Term term;
+    private final ControlRequestBuilder requests;
+    private final UpdateMetadataCache metadata;
+    private final Consumer<LinkEvent> listener;
+    private final DeletedTopics deletedTopics = new DeletedTopics();
+    private final AtomicInteger open = new AtomicInteger();
+
+    TermContext(Term term, LinkSettings settings, Consumer<LinkEvent> listener) {
+        this.term = term;
+        this.requests = new ControlRequestBuilder(term, settings);
+        this.metadata = new UpdateMetadataCache(requests);
+        this.listener = listener;
+    }
+
+    Term term() {
+        return term;
+    }
+
+    ControlRequestBuilder requests() {
+        return requests;
+    }
+
+    UpdateMetadataCache metadata() {
+        return metadata;
+    }
+
+    DeletedTopics deletedTopics() {
+        return deletedTopics;
+    }
+
+    void publish(LinkEvent event) {
+        listener.accept(event);
+    }
+
+    void add() {
+        open.incrementAndGet();
+    }
+
+    /** Whether more than this many announcements are unanswered. */
+    boolean hasMoreThan(int count) {
+        return open.get() > count;
+    }
+
+    void done(int count) {
+        if (count > 0 && open.addAndGet(-count) == 0) {
+            metadata.clear();
+            listener.accept(new LinkEvent.AllAnswered(term.epoch()));
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.regent.controller.port;
+
+import io.regent.controller.Term;
+import io.regent.controller.decision.Announcements;
+import io.regent.controller.decision.BrokerQuery;
+import io.regent.metadata.BrokerRegistration;
+import java.util.Collection;
+import java.util.function.Consumer;
+
+/**
+ * The loop's port to the brokers. Every call returns at once, however many brokers are slow or dead; outcomes are delivered as
+ * {@link LinkEvent}s.
+ */
+public interface BrokerLink extends AutoCloseable {
+
+    /** Starts delivering events. Called once, before any other call. */
+    void start(Consumer<LinkEvent> listener);
+
+    /**
+     * Sets the live brokers. Nothing more is sent to brokers that are neither here nor suspected; one with a new broker epoch starts with an
+     * empty queue.
+     */
+    void setLiveBrokers(Term term, Collection<BrokerRegistration> live);
+
+    /**
+     * Sets the suspected brokers, with effect from the next {@link #setLiveBrokers}. Their channels stay, with everything that is unsent, and get
+     * further announcements; nobody waits for their responses.
+     *
+     * @param suspected the last known registration of each
+     */
+    void setSuspectedBrokers(Term term, Collection<BrokerRegistration> suspected);
+
+    /** Queries a live broker, and again until it answers or its registration is gone. The answer is a {@link LinkEvent.Answered}. */
+    void query(Term term, BrokerQuery query);
+
+    /** Whether the broker has a listener to which the controller can connect. */
+    default boolean hasUsableListener(BrokerRegistration broker) {
+        return true;
+    }
+
+    /** Whether requests can be sent to the broker now; false if unknown. */
+    default boolean isConnected(int brokerId) {
+        return false;
+    }
+
+    /** Sends each broker its part, after what was announced to it earlier, and again until the broker answers or is gone. */
+    void announce(Term term, Announcements announcements);
+
+    /** Discards everything that is unsent: the term is over. */
+    void endTerm();
+
+    /** Closes all connections. */
+    @Override
+    void close();
+}

@@ -1,0 +1,105 @@
+package io.regent.controller.port;
+
+import io.regent.controller.Term;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.StoredHistory;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.TopicId;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+
+/** What the {@link CoordinationStore} reports to the loop. */
+public sealed interface StoreEvent {
+
+    /** A new ZooKeeper session began; whatever an earlier one held is lost. */
+    record SessionStarted() implements StoreEvent {}
+
+    /** The session expired, and with it any term. {@link SessionStarted} follows when ZooKeeper can be reached again. */
+    record SessionExpired() implements StoreEvent {}
+
+    /** This node holds {@code /controller} and has raised the controller epoch. {@link Loaded} follows. */
+    record Elected(Term term) implements StoreEvent {}
+
+    /**
+     * The cluster as ZooKeeper holds it in this term.
+     *
+     * @param newIds an id for each topic that lacks one
+     * @param unreadable the znodes that cannot be parsed, each with its reason; the controller ignores them
+     */
+    record Loaded(
+            Term term,
+            ClusterImage image,
+            SortedMap<String, TopicId> newIds,
+            List<String> unreadable,
+            StoredHistory history)
+            implements StoreEvent {
+
+        /** A cluster of which no earlier term has stored anything. */
+        public Loaded(Term term, ClusterImage image, SortedMap<String, TopicId> newIds, List<String> unreadable) {
+            this(term, image, newIds, unreadable, StoredHistory.NONE);
+        }
+    }
+
+    /** Another node holds {@code /controller}; empty if the znode cannot be parsed. */
+    record ElectionLost(OptionalInt owner) implements StoreEvent {}
+
+    /** The election could not be held, or the cluster could not be loaded after it was won. */
+    record ElectionFailed(String reason) implements StoreEvent {}
+
+    /**
+     * The content of {@code /controller}, after each change.
+     *
+     * @param exists whether the znode exists
+     * @param owner the broker it names; empty if there is none, or it cannot be parsed
+     * @param ours whether this node's current session created it
+     */
+    record ControllerObserved(boolean exists, OptionalInt owner, boolean ours) implements StoreEvent {}
+
+    /** A KRaft controller holds {@code /controller}: the cluster is being migrated to KRaft, or has been (KIP-866). */
+    record KRaftControllerObserved(int controllerId) implements StoreEvent {}
+
+    /** The content of {@code /controller_epoch}, after each change. */
+    record EpochObserved(int epoch) implements StoreEvent {}
+
+    /**
+     * All registrations under {@code /brokers/ids} that can be parsed, with their marks.
+     *
+     * @param deregistered the Regent brokers whose registration was removed while their ZooKeeper session lasts
+     */
+    record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> deregistered) implements StoreEvent {
+
+        public BrokersObserved(List<BrokerRegistration> brokers) {
+            this(brokers, Set.of());
+        }
+    }
+
+    /** All nodes that have only the controller role, and so no registration under {@code /brokers/ids}. */
+    record ControllerOnlyNodesObserved(List<BrokerRegistration> controllers) implements StoreEvent {}
+
+    /** The nodes that are configured as preferred controllers. */
+    record PreferredControllersObserved(Set<Integer> nodeIds) implements StoreEvent {}
+
+    /** What all nodes report about silent ones, after each change. */
+    record SilenceObserved(SilenceReports reports) implements StoreEvent {}
+
+    /** A change that the loop only passes on to the core. */
+    record Observed(Event event) implements StoreEvent {}
+
+    /** The image differs from ZooKeeper, for example because a znode that could not be parsed was repaired. */
+    record ImageStale(String reason) implements StoreEvent {}
+
+    /** The writes with this ticket, and all earlier ones of the term, are durable. */
+    record Committed(Term term, long ticket) implements StoreEvent {}
+
+    /** The writes with this ticket were refused, or their outcome is unknown. */
+    record CommitFailed(Term term, long ticket, String reason) implements StoreEvent {}
+
+    /**
+     * The writes with this ticket were refused because another client has changed one of the znodes. The term is still current,
+     * but the image differs from ZooKeeper.
+     */
+    record CommitCollided(Term term, long ticket, String reason) implements StoreEvent {}
+}

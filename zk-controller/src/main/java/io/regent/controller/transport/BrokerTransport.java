@@ -1,0 +1,29 @@
+package io.regent.controller.transport;
+
+import io.regent.controller.link.BrokerChannels;
+import io.regent.metadata.Endpoint;
+import java.util.concurrent.Executor;
+
+/** Provides event loops and connections to {@link BrokerChannels}, behind an interface for simulations. Any thread. */
+public interface BrokerTransport extends AutoCloseable {
+
+    /** A thread with its timers and connections. Tasks must not block. */
+    interface EventLoop extends Executor {
+
+        /** Runs the task once after the delay. */
+        void schedule(long delayMs, Runnable task);
+
+        /** Starts to connect. Called on the event loop. The listener is called there too, after this method has returned. */
+        BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener);
+    }
+
+    /** The event loop for the next channel. */
+    EventLoop nextLoop();
+
+    /** Runs the task on every event loop. This task may block: nothing is sent or received meanwhile. */
+    void executeOnEveryLoop(Runnable task);
+
+    /** Closes all connections. */
+    @Override
+    void close();
+}

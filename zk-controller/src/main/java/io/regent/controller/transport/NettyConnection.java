@@ -1,0 +1,262 @@
+package io.regent.controller.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.stream.ChunkedWriteHandler;
+import io.netty.resolver.AddressResolverGroup;
+import io.netty.util.NetUtil;
+import io.regent.metadata.Endpoint;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+
+/** {@link BrokerConnection} over Netty, speaking Kafka's protocol. Confined to its event loop, where it never waits. */
+final class NettyConnection implements BrokerConnection {
+
+    /** Far larger than any response to a control request, which has a few bytes for each partition. */
+    private static final int MAX_RESPONSE_BYTES = 100 * 1024 * 1024;
+
+    private static final int LENGTH_BYTES = 4;
+
+    /** The first version in which a request can forbid the creation of topics. */
+    private static final short METADATA_LOWEST = 4;
+
+    private record Unanswered(RequestHeader header, CompletableFuture<BrokerResponse> answer) {}
+
+    private final EventLoop loop;
+    private final String clientId;
+    private final long timeoutMs;
+    private final Listener listener;
+    /** The id that the broker has to confirm before it is sent anything; empty if there is no doubt. */
+    private final OptionalInt expectedId;
+
+    private final Deque<Unanswered> unanswered = new ArrayDeque<>();
+
+    private Channel channel;
+    private ApiVersionsResponse versions;
+    private int nextCorrelationId;
+    private boolean closed;
+
+    private NettyConnection(EventLoop loop, LinkSettings settings, OptionalInt expectedId, Listener listener) {
+        this.loop = loop;
+        this.clientId = Integer.toString(settings.nodeId());
+        this.timeoutMs = settings.requestTimeoutMs();
+        this.expectedId = expectedId;
+        this.listener = listener;
+    }
+
+    /**
+     * Starts to connect. Called on the event loop.
+     *
+     * <p>A cached name may lead to another broker that has the address now, and that broker would accept requests with a higher broker
+     * epoch than its own. So a broker that is reached by name is first asked for its id.
+     */
+    static NettyConnection open(
+            EventLoop loop,
+            AddressResolverGroup<?> resolver,
+            int brokerId,
+            Endpoint at,
+            LinkSettings settings,
+            Listener listener) {
+        boolean isCertain = brokerId == settings.nodeId()
+                || NetUtil.isValidIpV4Address(at.host())
+                || NetUtil.isValidIpV6Address(at.host());
+        NettyConnection connection = new NettyConnection(
+                loop, settings, isCertain ? OptionalInt.empty() : OptionalInt.of(brokerId), listener);
+        Bootstrap bootstrap = new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .resolver(resolver)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_KEEPALIVE, true)
+                // Closes with a reset. Otherwise the kernel would keep sending an old request, which could arrive after
+                // newer ones.
+                .option(ChannelOption.SO_LINGER, 0)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, connection.timeoutMs))
+                .handler(connection.new Pipeline());
+        ChannelFuture connecting = bootstrap.connect(at.host(), at.port());
+        connection.channel = connecting.channel();
+        connecting.addListener(done -> connection.connected(done.isSuccess() ? null : done.cause()));
+        return connection;
+    }
+
+    private final class Pipeline extends ChannelInitializer<Channel> {
+        @Override
+        protected void initChannel(Channel made) {
+            made.pipeline()
+                    .addLast(new LengthFieldBasedFrameDecoder(MAX_RESPONSE_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES))
+                    .addLast(new ChunkedWriteHandler())
+                    .addLast(new Responses());
+        }
+    }
+
+    private final class Responses extends SimpleChannelInboundHandler<ByteBuf> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) {
+            byte[] bytes = new byte[frame.readableBytes()];
+            frame.readBytes(bytes);
+            answered(ByteBuffer.wrap(bytes));
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext ctx) {
+            fail("the broker closed the connection");
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            fail(cause.toString());
+        }
+    }
+
+    private void connected(Throwable failure) {
+        if (failure != null) {
+            fail(failure.toString());
+        } else if (!closed) {
+            requestVersions(ApiKeys.API_VERSIONS.latestVersion());
+        }
+    }
+
+    /** A broker that does not support this version responds in version 0 with an error (KIP-511). */
+    private void requestVersions(short version) {
+        var unused = send(Body.of(
+                        new ApiVersionsRequest.Builder().build(version).data(), version))
+                .thenAccept(answer -> {
+                    ApiVersionsResponse response = answer.as(ApiVersionsResponse.class);
+                    Errors error = Errors.forCode(response.data().errorCode());
+                    if (error == Errors.UNSUPPORTED_VERSION && version > 0) {
+                        requestVersions((short) 0);
+                    } else if (error != Errors.NONE) {
+                        fail("the broker answered ApiVersions with " + error);
+                    } else {
+                        versions = response;
+                        expectedId.ifPresentOrElse(this::confirmId, listener::ready);
+                    }
+                });
+    }
+
+    private void confirmId(int brokerId) {
+        var unused = BrokerSettingsReader.isAnotherBroker(this, brokerId).thenAccept(isAnother -> {
+            if (isAnother) {
+                fail("another broker listens at " + channel.remoteAddress());
+            } else {
+                listener.ready();
+            }
+        });
+    }
+
+    @Override
+    public Optional<Short> version(ApiKeys key, short lowest) {
+        ApiVersion theirs = versions == null ? null : versions.apiVersion(key.id);
+        if (theirs == null) {
+            return Optional.empty();
+        }
+        short highest = (short) Math.min(key.latestVersion(), theirs.maxVersion());
+        return highest < Math.max(lowest, theirs.minVersion()) ? Optional.empty() : Optional.of(highest);
+    }
+
+    /** Among brokers in ZooKeeper mode, only Apache Kafka's report an epoch of finalized features, from {@code /feature}. */
+    private boolean isApacheKafka() {
+        return versions.data().finalizedFeaturesEpoch() != ApiVersionsResponse.UNKNOWN_FINALIZED_FEATURES_EPOCH;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> knowsBrokers() {
+        Optional<Short> version = version(ApiKeys.METADATA, METADATA_LOWEST);
+        if (version.isEmpty() || !isApacheKafka()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        MetadataRequestData noTopics =
+                new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
+        return send(Body.of(noTopics, version.get()))
+                .thenApply(
+                        answer -> !answer.as(MetadataResponse.class).brokers().isEmpty());
+    }
+
+    @Override
+    public CompletableFuture<BrokerResponse> send(Body body) {
+        CompletableFuture<BrokerResponse> answer = new CompletableFuture<>();
+        if (closed) {
+            answer.completeExceptionally(new IOException("the connection is closed"));
+            return answer;
+        }
+        RequestHeader header = new RequestHeader(body.key(), body.version(), clientId, nextCorrelationId++);
+        RequestFrame frame = new RequestFrame(header, body);
+        Unanswered sent = new Unanswered(header, answer);
+        unanswered.add(sent);
+        channel.writeAndFlush(frame).addListener(written -> {
+            if (!written.isSuccess()) {
+                // The broker may have received a part of it, so it could not decode what follows.
+                fail(written.cause().toString());
+            }
+        });
+        Future<?> expiry = loop.schedule(() -> expire(sent), timeoutMs, TimeUnit.MILLISECONDS);
+        var unusedStage = answer.whenComplete((response, failure) -> expiry.cancel(false));
+        return answer;
+    }
+
+    private void expire(Unanswered sent) {
+        if (!sent.answer().isDone()) {
+            fail("no answer to " + sent.header().apiKey() + " within " + timeoutMs + " ms");
+        }
+    }
+
+    private void answered(ByteBuffer frame) {
+        Unanswered oldest = unanswered.poll();
+        if (oldest == null) {
+            fail("the broker sent a response without a request");
+            return;
+        }
+        try {
+            oldest.answer().complete(BrokerResponse.read(frame, oldest.header()));
+        } catch (RuntimeException e) {
+            oldest.answer().completeExceptionally(new IOException("an unreadable answer", e));
+            fail("the broker's answer to " + oldest.header().apiKey() + " cannot be read: " + e);
+        }
+    }
+
+    private void fail(String reason) {
+        if (closed) {
+            return;
+        }
+        close();
+        listener.closed(reason);
+    }
+
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        var unused = channel.close();
+        IOException gone = new IOException("the connection is closed");
+        while (!unanswered.isEmpty()) {
+            unanswered.poll().answer().completeExceptionally(gone);
+        }
+    }
+}

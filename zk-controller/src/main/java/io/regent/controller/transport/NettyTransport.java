@@ -1,0 +1,67 @@
+package io.regent.controller.transport;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.resolver.AddressResolverGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.regent.controller.threads.EssentialThreads;
+import io.regent.metadata.Endpoint;
+import java.util.concurrent.TimeUnit;
+
+/** {@link BrokerTransport} over Netty, on a few event loops of its own. Any thread. */
+public final class NettyTransport implements BrokerTransport {
+
+    /** One thread can encode a request while the other sends. More would take processors from the rest of the node. */
+    private static final int THREADS = 2;
+
+    private final LinkSettings settings;
+    private final AddressResolverGroup<?> resolver;
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
+            THREADS,
+            EssentialThreads.current().watching(new DefaultThreadFactory("controller-link", true)),
+            NioIoHandler.newFactory());
+
+    public NettyTransport(LinkSettings settings, AddressResolverGroup<?> resolver) {
+        this.resolver = resolver;
+        this.settings = settings;
+    }
+
+    @Override
+    public EventLoop nextLoop() {
+        return new NettyLoop(loops.next());
+    }
+
+    @Override
+    public void executeOnEveryLoop(Runnable task) {
+        loops.forEach(loop -> loop.execute(task));
+    }
+
+    private final class NettyLoop implements EventLoop {
+        private final io.netty.channel.EventLoop loop;
+
+        NettyLoop(io.netty.channel.EventLoop loop) {
+            this.loop = loop;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            loop.execute(task);
+        }
+
+        @Override
+        public void schedule(long delayMs, Runnable task) {
+            var unused = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener) {
+            return NettyConnection.open(loop, resolver, brokerId, endpoint, settings, listener);
+        }
+    }
+
+    @Override
+    public void close() {
+        var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+}

@@ -29,11 +29,11 @@ class ThreadDeathTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Threads of pools, which are replaced, and those that the broker works without. */
-    private static final Pattern DISPENSABLE =
-            Pattern.compile("(request-handler-|kafka-scheduler-|executor-|zookeeper-session-\\d+$"
+    private static final Pattern DISPENSABLE = Pattern.compile(
+            "(request-handler-|kafka-scheduler-|executor-|zookeeper-session-\\d+$"
                     + "|controller-timer|config-changes|controller-epoch-checks|group-metadata-loader|transaction-state-loader|policies"
                     + "|host-resolver|thread-watch|SensorExpiryThread|metrics-meter-tick|globalEventExecutor|CompletableFutureDelay"
-                    + "|replica-delayed-operations-|ForkJoinPool|log-recovery).*");
+                    + "|replica-delayed-operations-|fetch-abandoned-check|fetch-converter-|ForkJoinPool|log-recovery).*");
 
     @TempDir
     Path dir;

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.Schema;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,15 +28,27 @@ class LargestRequestsTest {
     /** The default of {@code socket.request.max.bytes}. */
     private static final int MAX_REQUEST_BYTES = 100 << 20;
 
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void theLatestVersionOfEveryRequestPassesWithASmallHeap() {
+        assertAllPass(200_000, 5, key -> List.of(key.latestVersion()));
+    }
+
+    @Tag("long")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     @ParameterizedTest(name = "{0} topics with names of {1} letters and a number")
     @CsvSource({"1, 243", "450, 243", "200000, 5"})
     void everyVersionOfEveryRequestPassesWithASmallHeap(int topics, int letters) {
+        assertAllPass(topics, letters, ApiKeys::allVersions);
+    }
+
+    private static void assertAllPass(int topics, int letters, Function<ApiKeys, List<Short>> versions) {
         ByteBuffer buffer = ByteBuffer.allocate(MAX_REQUEST_BYTES);
         LargestRequests largest = new LargestRequests(topics, "t".repeat(letters));
         for (ApiKeys key : ApiKeys.zkBrokerApis()) {
             // Many versions share a schema.
             Set<Schema> seen = new HashSet<>();
-            for (short version : key.allVersions()) {
+            for (short version : versions.apply(key)) {
                 if (!seen.add(key.messageType.requestSchemas()[version])) {
                     continue;
                 }

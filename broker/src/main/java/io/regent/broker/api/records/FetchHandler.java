@@ -11,6 +11,7 @@ import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.serving.PendingFetch;
+import io.regent.controller.threads.EssentialThreads;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -86,11 +88,12 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
                 converters,
                 new PieceCache(heapBytes / CONVERTED_SHARE_OF_HEAP));
         for (WaitingFetches waiting : List.of(waitingConsumers, waitingFollowers)) {
-            var unused = abandonedCheck.scheduleWithFixedDelay(
+            ScheduledFuture<?> check = abandonedCheck.scheduleWithFixedDelay(
                     waiting::endAbandoned,
                     ABANDONED_CHECK_INTERVAL_MS,
                     ABANDONED_CHECK_INTERVAL_MS,
                     TimeUnit.MILLISECONDS);
+            EssentialThreads.current().watchPeriodic("fetch-abandoned-check", check);
         }
     }
 

@@ -1,5 +1,22 @@
 package io.regent.broker;
 
+import io.regent.broker.cluster.AdvertisedEndpoints;
+import io.regent.broker.cluster.BrokerIdentity;
+import io.regent.broker.cluster.BrokerMetrics;
+import io.regent.broker.cluster.ClusterAccess;
+import io.regent.broker.cluster.ConfigFeeds;
+import io.regent.broker.cluster.ControlledShutdownRequester;
+import io.regent.broker.cluster.KnownController;
+import io.regent.broker.cluster.LocalControllerNode;
+import io.regent.broker.cluster.LogDirFailureHandler;
+import io.regent.broker.api.config.LogbackLoggers;
+import io.regent.broker.cluster.NodeRegistration;
+import io.regent.broker.cluster.RemoteCluster;
+import io.regent.broker.cluster.RunningReassignments;
+import io.regent.broker.fault.StoppableClock;
+import io.regent.broker.cluster.TopicConfigFeed;
+import io.regent.broker.cluster.ZkConfigStore;
+import io.regent.broker.cluster.ZkConsumerOffsets;
 import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.controller.ControllerOnlyHandler;
 import io.regent.broker.config.ConfigStore;

@@ -1,5 +1,7 @@
 package io.regent.broker;
 
+import io.regent.broker.config.ConfigChecks;
+import io.regent.broker.config.ConfigWarnings;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.ListenerKey;
 import io.regent.broker.config.LogDirList;

@@ -14,7 +14,7 @@ public final class StartupException extends RuntimeException {
     }
 
     /** Unwraps the cause of a failed start. A {@code StartupException} is returned as it is. */
-    static StartupException of(Throwable failure) {
+    public static StartupException of(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
                 && cause.getCause() != null) {

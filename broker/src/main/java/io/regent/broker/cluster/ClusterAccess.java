@@ -1,5 +1,7 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.StartupException;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZooKeeperSession;
@@ -34,7 +36,7 @@ import org.apache.kafka.server.config.ZkConfigs;
  * @param groupPartitions how many partitions {@code __consumer_offsets} has, or will have
  * @param transactionPartitions the same of {@code __transaction_state}
  */
-record ClusterAccess(
+public record ClusterAccess(
         ZooKeeperSession connection,
         ZkSession session,
         ClusterZnodes znodes,
@@ -51,7 +53,7 @@ record ClusterAccess(
      * @throws StartupException if ZooKeeper cannot be reached or its data cannot be read, if there is no cluster for a
      *     controller-only node to join, or if the cluster is led by a KRaft controller
      */
-    static ClusterAccess open(BrokerConfig config) {
+    public static ClusterAccess open(BrokerConfig config) {
         ZkSettings settings = new ZkSettings(
                 config.zookeeperConnect(),
                 config.zookeeperSessionTimeoutMs(),
@@ -107,18 +109,18 @@ record ClusterAccess(
     }
 
     /** Why a node cannot take part in a cluster whose {@code /controller} is a KRaft controller. */
-    static String ledByKRaft(int controllerId) {
+    public static String ledByKRaft(int controllerId) {
         return "KRaft controller " + controllerId + " leads this cluster, which is being migrated to KRaft or has been."
                 + " Regent takes no part in that; docs/guide/leaving.md says how to go back";
     }
 
     /** Whether ZooKeeper can be reached now. */
-    boolean isConnected() {
+    public boolean isConnected() {
         return connection.stateName().equals("SYNC_CONNECTED");
     }
 
     /** Blocks until the call has completed, as each call has a timeout. A failure becomes a {@link StartupException}. */
-    static <T> T wait(CompletableFuture<T> result) {
+    public static <T> T wait(CompletableFuture<T> result) {
         try {
             return result.get();
         } catch (InterruptedException e) {

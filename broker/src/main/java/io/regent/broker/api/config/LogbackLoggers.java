@@ -1,9 +1,8 @@
-package io.regent.broker;
+package io.regent.broker.api.config;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import io.regent.broker.api.config.BrokerLoggers;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Logback has no level FATAL, so it is set as ERROR.
  */
-final class LogbackLoggers implements BrokerLoggers {
+public final class LogbackLoggers implements BrokerLoggers {
     private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(LogbackLoggers.class);
 
     @Override

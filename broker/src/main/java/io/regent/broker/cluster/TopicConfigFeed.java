@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.broker.log.manager.LogManager;
 import io.regent.controller.zk.registry.VersionedConfig;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe, but {@link #forNewLog} may block on ZooKeeper for a limited time, so the ZooKeeper session's thread must not call
  * it. While a topic's configuration is unknown, because ZooKeeper cannot be reached or has lost it, its logs delete nothing.
  */
-final class TopicConfigFeed implements EntityConfigCache.Listener {
+public final class TopicConfigFeed implements EntityConfigCache.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(TopicConfigFeed.class);
     /** How long opening a log may block on ZooKeeper. */
     private static final long READ_TIMEOUT_MS = 5_000;
@@ -60,7 +60,7 @@ final class TopicConfigFeed implements EntityConfigCache.Listener {
     }
 
     /** The overrides for an existing log, from the cache. */
-    Properties forFoundLog(String topic) {
+    public Properties forFoundLog(String topic) {
         Optional<Map<String, String>> known = cache.lastKnown(topic);
         if (known.isEmpty()) {
             LOG.warn("ZooKeeper has no configuration of topic {}; its logs delete nothing until it has one", topic);
@@ -70,7 +70,7 @@ final class TopicConfigFeed implements EntityConfigCache.Listener {
     }
 
     /** The overrides for a log that is being created. */
-    Properties forNewLog(String topic) {
+    public Properties forNewLog(String topic) {
         if (lastRead.filter(read -> read.topic.equals(topic) && read.holds()).isPresent() || isReadNow(topic)) {
             return cache.lastKnown(topic).map(TopicConfigFeed::properties).orElseGet(() -> untilKnown(topic));
         }

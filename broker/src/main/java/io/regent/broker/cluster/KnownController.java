@@ -1,5 +1,6 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
+import io.regent.broker.BrokerInsight;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
 import io.regent.controller.zk.registry.ClusterZnodes;
@@ -9,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** What this node knows of the controller, from its own one and from ZooKeeper. Any thread. */
-record KnownController(LocalControllerNode node, ClusterZnodes znodes) implements BrokerInsight.ControllerInsight {
+public record KnownController(LocalControllerNode node, ClusterZnodes znodes) implements BrokerInsight.ControllerInsight {
     @Override
     public int epoch() {
         return node.knownEpoch();

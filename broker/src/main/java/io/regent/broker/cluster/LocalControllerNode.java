@@ -1,5 +1,8 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.RegentConfigs;
+import io.regent.broker.StartupException;
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -42,7 +45,7 @@ import org.apache.kafka.server.common.MetadataVersion;
  *
  * <p>Thread-safe; no call blocks.
  */
-final class LocalControllerNode implements LocalController, AutoCloseable {
+public final class LocalControllerNode implements LocalController, AutoCloseable {
     /** A system property for benchmarks, which show with it what the warm-up gains, and for tests. */
     private static final String NO_WARM_UP = "regent.no.warm.up";
 
@@ -78,7 +81,7 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
      *
      * @param registration this node, as it will announce itself
      */
-    static LocalControllerNode make(
+    public static LocalControllerNode make(
             BrokerConfig config,
             ZkSession session,
             NodeRegistration nodeRegistration,
@@ -165,18 +168,18 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
     }
 
     /** As {@link ControllerNode#onSuspected}. Called before {@link #start}. */
-    void onSuspected(Consumer<Boolean> listener) {
+    public void onSuspected(Consumer<Boolean> listener) {
         node.onSuspected(listener);
     }
 
     /** Starts running for controller. */
-    void start() {
+    public void start() {
         node.start();
         warmUp.ifPresent(JitWarmUp::start);
     }
 
     /** Runs the task on every thread that talks to other nodes. */
-    void executeOnNetworkThreads(Runnable task) {
+    public void executeOnNetworkThreads(Runnable task) {
         networkThreads.accept(task);
     }
 
@@ -188,12 +191,12 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
     }
 
     /** Completes with the id of the KRaft controller when one has taken over the cluster. */
-    CompletableFuture<Integer> replacedByKRaft() {
+    public CompletableFuture<Integer> replacedByKRaft() {
         return node.replacedByKRaft();
     }
 
     /** The controller epoch last seen in {@code /controller_epoch}. */
-    int knownEpoch() {
+    public int knownEpoch() {
         return node.knownControllerEpoch();
     }
 
@@ -234,7 +237,7 @@ final class LocalControllerNode implements LocalController, AutoCloseable {
     }
 
     /** The address of the active controller; empty if there is none or it is not known here. */
-    Optional<Node> activeController() {
+    public Optional<Node> activeController() {
         MetadataSnapshot now = metadata.current();
         OptionalInt holder = node.controllerId();
         OptionalInt id = holder.isPresent() ? holder : now.controllerId();

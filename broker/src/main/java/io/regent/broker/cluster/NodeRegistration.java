@@ -1,5 +1,7 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.StartupException;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.ClusterZnodes;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link #epoch}, {@link #suspected} and {@link #trusts} are thread-safe; the thread that starts the node registers it once.
  */
-final class NodeRegistration implements AutoCloseable {
+public final class NodeRegistration implements AutoCloseable {
     /** How long to wait for ZooKeeper to remove the registration. After that it goes when the session ends. */
     private static final long REMOVAL_WAIT_MS = 2_000;
 
@@ -38,7 +40,7 @@ final class NodeRegistration implements AutoCloseable {
     private final BrokerRegistrar preferred;
     private volatile boolean removed;
 
-    NodeRegistration(BrokerConfig config, ZkSession session, ClusterZnodes znodes) {
+    public NodeRegistration(BrokerConfig config, ZkSession session, ClusterZnodes znodes) {
         this.config = config;
         this.session = session;
         this.znodes = znodes;
@@ -53,7 +55,7 @@ final class NodeRegistration implements AutoCloseable {
      *
      * @throws StartupException if another node has the id
      */
-    void register(BrokerRegistration node) {
+    public void register(BrokerRegistration node) {
         checkIdOfOtherKind(node.id());
         if (!config.hasBrokerRole() || config.controllerPreferred()) {
             ClusterAccess.wait(znodes.create(List.of(RegentNodeZnodes.CONTROLLERS, RegentNodeZnodes.PREFERRED)));
@@ -81,14 +83,14 @@ final class NodeRegistration implements AutoCloseable {
     }
 
     /** As {@link WriteFence#suspected}; a controller-only node has no writes to refuse. */
-    void suspected(boolean reported) {
+    public void suspected(boolean reported) {
         if (config.hasBrokerRole()) {
             session.thread().execute(() -> fence.suspected(reported));
         }
     }
 
     /** As {@link WriteFence#trusts}. */
-    boolean trusts(long brokerEpoch) {
+    public boolean trusts(long brokerEpoch) {
         return fence.trusts(brokerEpoch);
     }
 
@@ -105,14 +107,14 @@ final class NodeRegistration implements AutoCloseable {
     }
 
     /** Waits until peers have learned that the node has left. Does not wait if ZooKeeper has not confirmed the removal. */
-    void waitForPeers() throws InterruptedException {
+    public void waitForPeers() throws InterruptedException {
         if (removed) {
             TimeUnit.MILLISECONDS.sleep(PEER_NOTICE_MS);
         }
     }
 
     /** The latest broker epoch; -1 before the first registration. */
-    long epoch() {
+    public long epoch() {
         return registrar.epoch();
     }
 

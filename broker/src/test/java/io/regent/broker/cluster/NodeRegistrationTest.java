@@ -1,8 +1,10 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.BrokerServer;
+import io.regent.broker.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

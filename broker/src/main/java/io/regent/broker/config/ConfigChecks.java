@@ -1,8 +1,8 @@
-package io.regent.broker;
+package io.regent.broker.config;
 
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.RegentConfigs;
 import com.google.common.primitives.Ints;
-import io.regent.broker.config.DynamicKeys;
-import io.regent.broker.config.PluginClasses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
  *
  * <p>Pure functions that return messages. Each message contains the key, the value and the reason.
  */
-final class ConfigChecks {
+public final class ConfigChecks {
     /** Kafka's switches for security and storage that Regent does not support. Ignoring them silently would mislead users. */
     private static final Map<String, String> SWITCHES_WITHOUT_EFFECT_HERE = Map.of(
             ZkConfigs.ZK_ENABLE_SECURE_ACLS_CONFIG, "ACLs on znodes are not supported",
@@ -39,7 +39,7 @@ final class ConfigChecks {
     private ConfigChecks() {}
 
     /** Errors in values whose types and ranges are valid; empty if the configuration may be used. */
-    static List<String> problems(BrokerConfig config) {
+    public static List<String> problems(BrokerConfig config) {
         List<String> problems = new ArrayList<>();
         checkMode(config, problems);
         checkBrokerId(config, problems);

@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.fault;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
@@ -9,21 +9,21 @@ import org.apache.kafka.common.utils.Time;
  *
  * <p>Thread-safe. A thread that is interrupted waits no longer.
  */
-final class StoppableClock implements Time {
+public final class StoppableClock implements Time {
     private volatile CountDownLatch running = new CountDownLatch(0);
 
-    synchronized void stop() {
+    public synchronized void stop() {
         if (running.getCount() == 0) {
             running = new CountDownLatch(1);
         }
     }
 
-    void run() {
+    public void run() {
         running.countDown();
     }
 
     /** Returns at once while the clock runs, else when it runs again. */
-    void awaitRunning() {
+    public void awaitRunning() {
         try {
             running.await();
         } catch (InterruptedException e) {

@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataCache;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread may call {@link #read}. It requests sizes from one broker after the other, on a thread of its own.
  */
-final class RunningReassignments implements AutoCloseable {
+public final class RunningReassignments implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningReassignments.class);
     private static final int TIMEOUT_MS = 5_000;
 
@@ -54,7 +54,7 @@ final class RunningReassignments implements AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("reassignments").factory());
 
-    RunningReassignments(
+    public RunningReassignments(
             ControllerChannel controller, MetadataCache metadata, ListenerName listener, BlockingSender brokers) {
         this.controller = controller;
         this.metadata = metadata;
@@ -63,7 +63,7 @@ final class RunningReassignments implements AutoCloseable {
     }
 
     /** Fails when no controller answers in time. A replica whose broker does not answer counts as empty. */
-    CompletableFuture<List<Reassignment>> read() {
+    public CompletableFuture<List<Reassignment>> read() {
         ListPartitionReassignmentsRequest.Builder request = new ListPartitionReassignmentsRequest.Builder(
                 new ListPartitionReassignmentsRequestData().setTimeoutMs(TIMEOUT_MS));
         return controller

@@ -1,5 +1,6 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
+import io.regent.broker.BrokerConfig;
 import io.regent.broker.replica.control.ControllerChannel;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Called once, by the thread that shuts the broker down. It gives up after a limited time: a broker must be able
  * to stop even if ZooKeeper or the controller cannot be reached (KAFKA-9189).
  */
-final class ControlledShutdownRequester {
+public final class ControlledShutdownRequester {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdownRequester.class);
     /** Longer than a new controller needs to take over and respond. After this timeout the request is repeated. */
     private static final long TRY_TIMEOUT_MS = 10_000;
@@ -39,7 +40,7 @@ final class ControlledShutdownRequester {
     private final ControllerChannel channel;
     private final BooleanSupplier zookeeperConnected;
 
-    ControlledShutdownRequester(
+    public ControlledShutdownRequester(
             int brokerId,
             BrokerConfig config,
             LongSupplier brokerEpoch,
@@ -53,7 +54,7 @@ final class ControlledShutdownRequester {
     }
 
     /** Whether all leaders were moved away. */
-    boolean run() {
+    public boolean run() {
         int tries = config.controlledShutdownMaxRetries();
         for (int left = tries; left > 0; left--) {
             if (!zookeeperConnected.getAsBoolean()) {

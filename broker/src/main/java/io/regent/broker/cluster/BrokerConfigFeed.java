@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.broker.config.DynamicConfig;
 import io.regent.metadata.znode.ConfigZnode;

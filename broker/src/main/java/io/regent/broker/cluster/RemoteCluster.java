@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.group.ZooKeeperOffsets;
@@ -23,7 +23,7 @@ import org.apache.kafka.common.requests.CreateTopicsResponse;
  * @param brokerEpoch returns the current broker epoch
  * @param timeoutMs request.timeout.ms
  */
-record RemoteCluster(
+public record RemoteCluster(
         int brokerId,
         LongSupplier brokerEpoch,
         ControllerChannel channel,
@@ -33,7 +33,7 @@ record RemoteCluster(
         implements BrokerApis.Remote {
 
     /** Reserves producer ids for this broker. */
-    CompletableFuture<ProducerIds.Block> reserveProducerIds() {
+    public CompletableFuture<ProducerIds.Block> reserveProducerIds() {
         AllocateProducerIdsRequest.Builder request = new AllocateProducerIdsRequest.Builder(
                 new AllocateProducerIdsRequestData().setBrokerId(brokerId).setBrokerEpoch(brokerEpoch.getAsLong()));
         return channel.send(request, timeoutMs)

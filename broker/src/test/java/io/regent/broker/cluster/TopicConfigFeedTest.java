@@ -1,7 +1,9 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.BrokerAssembly;
+import io.regent.broker.BrokerConfig;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.controller.zk.registry.VersionedConfig;

@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.controller.zk.client.ZooKeeperSession;
 import org.apache.kafka.common.utils.Time;
@@ -13,7 +13,7 @@ import org.apache.kafka.server.metrics.LinuxIoMetricsCollector;
  *
  * <p>Thread-safe.
  */
-final class BrokerMetrics implements AutoCloseable {
+public final class BrokerMetrics implements AutoCloseable {
     private static final String BROKER_STATE = "BrokerState";
     private static final String CLUSTER_ID = "ClusterId";
 
@@ -25,7 +25,7 @@ final class BrokerMetrics implements AutoCloseable {
     private final ZooKeeperMetrics zooKeeper;
     private volatile BrokerState state = BrokerState.STARTING;
 
-    BrokerMetrics(String clusterId, ZooKeeperSession session) {
+    public BrokerMetrics(String clusterId, ZooKeeperSession session) {
         server.newGauge(BROKER_STATE, () -> state.value());
         server.newGauge(CLUSTER_ID, () -> clusterId);
         zooKeeper = new ZooKeeperMetrics(session);
@@ -39,11 +39,11 @@ final class BrokerMetrics implements AutoCloseable {
         }
     }
 
-    BrokerState state() {
+    public BrokerState state() {
         return state;
     }
 
-    void become(BrokerState next) {
+    public void become(BrokerState next) {
         state = next;
     }
 

@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.broker.api.group.ZooKeeperOffsets;
 import io.regent.controller.zk.registry.ConsumerOffsets;
@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /** The offsets of clients without a group coordinator, in ZooKeeper. Any thread may call it. */
-record ZkConsumerOffsets(ConsumerOffsets znodes) implements ZooKeeperOffsets {
+public record ZkConsumerOffsets(ConsumerOffsets znodes) implements ZooKeeperOffsets {
     @Override
     public CompletableFuture<OptionalLong> read(String group, TopicPartition partition) {
         return znodes.read(group, partition.topic(), partition.partition());

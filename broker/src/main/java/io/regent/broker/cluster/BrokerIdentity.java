@@ -1,5 +1,7 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.StartupException;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import java.io.File;
@@ -10,7 +12,7 @@ import java.util.OptionalInt;
 import org.apache.kafka.server.config.ServerConfigs;
 
 /** Determines the broker id. Called once, by the thread that starts the broker; may block on ZooKeeper. */
-final class BrokerIdentity {
+public final class BrokerIdentity {
     private BrokerIdentity() {}
 
     /**
@@ -18,7 +20,7 @@ final class BrokerIdentity {
      *
      * @throws StartupException if there is no id and none may be generated
      */
-    static int decide(BrokerConfig config, ClusterZnodes znodes) {
+    public static int decide(BrokerConfig config, ClusterZnodes znodes) {
         if (config.brokerId() >= 0) {
             return config.brokerId();
         }

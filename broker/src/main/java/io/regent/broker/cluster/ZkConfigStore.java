@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.broker.config.ConfigStore;
 import io.regent.controller.zk.client.ZkUnreachableException;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  *
  * <p>Thread-safe. Completes its futures on {@code executor}, not on the session's thread.
  */
-record ZkConfigStore(EntityConfigs configs, Executor executor) implements ConfigStore {
+public record ZkConfigStore(EntityConfigs configs, Executor executor) implements ConfigStore {
 
     @Override
     public CompletableFuture<Map<String, String>> read(EntityType type, String name) {

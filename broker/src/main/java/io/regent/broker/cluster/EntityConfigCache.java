@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.metadata.znode.ConfigZnode;

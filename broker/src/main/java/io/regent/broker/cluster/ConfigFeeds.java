@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.log.manager.LogManager;
@@ -18,7 +18,7 @@ import org.apache.kafka.server.util.Scheduler;
  *
  * <p>Set up by the thread that starts the broker. After {@link #start} it reacts to changes on its own.
  */
-final class ConfigFeeds {
+public final class ConfigFeeds {
     /** How often configuration that could not be read is read again. */
     private static final long RETRY_MS = 5_000;
 
@@ -28,14 +28,14 @@ final class ConfigFeeds {
     private final List<EntityConfigCache> feeds = new ArrayList<>();
 
     /** @param executor runs the updates one after the other */
-    ConfigFeeds(ClusterAccess cluster, Executor executor) {
+    public ConfigFeeds(ClusterAccess cluster, Executor executor) {
         this.cluster = cluster;
         this.reads = new VersionedConfigReader(cluster.session(), cluster.clusterId());
         this.reader = ConfigReader.of(reads, executor);
     }
 
     /** Applies dynamic configuration of this broker and of all brokers, now and after each change. */
-    void brokerSettings(int brokerId, DynamicConfig config) {
+    public void brokerSettings(int brokerId, DynamicConfig config) {
         Map<String, Map<String, String>> stored = new HashMap<>();
         cluster.brokerConfigs().forEach((name, found) -> stored.put(name, found.overrides()));
         EntityConfigCache feed =
@@ -44,7 +44,7 @@ final class ConfigFeeds {
         feeds.add(feed);
     }
 
-    void clientQuotas(ClientQuotas quotas) {
+    public void clientQuotas(ClientQuotas quotas) {
         for (EntityType type : ClientQuotaFeed.TYPES) {
             EntityConfigCache feed = new EntityConfigCache(type, reader, new ClientQuotaFeed(type, quotas));
             feed.readAllLater();
@@ -52,7 +52,7 @@ final class ConfigFeeds {
         }
     }
 
-    TopicConfigFeed topicSettings(LogManager logs) {
+    public TopicConfigFeed topicSettings(LogManager logs) {
         TopicConfigFeed topics = new TopicConfigFeed(ConfigReader.of(reads, Runnable::run), reader, logs);
         topics.cache().add(cluster.topicConfigs());
         feeds.add(topics.cache());
@@ -60,7 +60,7 @@ final class ConfigFeeds {
     }
 
     /** Starts to watch for changes. Those since {@link ClusterAccess#open} are still reported. */
-    void start(Scheduler scheduler) {
+    public void start(Scheduler scheduler) {
         feeds.forEach(EntityConfigCache::retry);
         new ConfigChangeWatcher(cluster.session(), entity -> feeds.forEach(feed -> feed.changed(entity))).start();
         // Notifications that were deleted while there was no session are never reported.

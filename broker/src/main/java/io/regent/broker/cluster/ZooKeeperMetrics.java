@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import com.yammer.metrics.core.Meter;
 import io.regent.controller.zk.client.ZkHandle;

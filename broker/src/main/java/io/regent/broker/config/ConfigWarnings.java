@@ -1,8 +1,7 @@
-package io.regent.broker;
+package io.regent.broker.config;
 
-import io.regent.broker.config.KeysWithoutEffect;
-import io.regent.broker.config.ListenerKey;
-import io.regent.broker.config.PluginClasses;
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.ListenerConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,9 +29,9 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
  *
  * <p>Apache Kafka refuses some of them. Regent cannot, since a file that has worked once goes on working. Used once, by one thread.
  */
-final class ConfigWarnings {
+public final class ConfigWarnings {
     /** The bytes that some editors put at the start of a file in UTF-8, read as ISO 8859-1. */
-    static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
+    public static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final BrokerConfig config;
     private final List<String> warnings = new ArrayList<>();
@@ -42,7 +41,7 @@ final class ConfigWarnings {
     }
 
     /** Each warning names its key. */
-    static List<String> of(BrokerConfig config) {
+    public static List<String> of(BrokerConfig config) {
         ConfigWarnings found = new ConfigWarnings(config);
         config.given().forEach(found::checkKey);
         found.checkAddresses();

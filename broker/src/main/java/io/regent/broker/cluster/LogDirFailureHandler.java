@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.cluster;
 
 import io.regent.broker.log.directory.LogDirFailureListener;
 import java.util.Set;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param announce notifies the controller
  * @param end stops the broker
  */
-record LogDirFailureHandler(LogDirFailureListener replicas, Runnable announce, Runnable end)
+public record LogDirFailureHandler(LogDirFailureListener replicas, Runnable announce, Runnable end)
         implements LogDirFailureListener {
 
     @Override

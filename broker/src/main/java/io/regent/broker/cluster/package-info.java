@@ -1,0 +1,2 @@
+/** This node in its cluster: its identity, its registration, the configuration in ZooKeeper, and its own controller. */
+package io.regent.broker.cluster;

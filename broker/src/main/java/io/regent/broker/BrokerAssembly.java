@@ -1,28 +1,28 @@
 package io.regent.broker;
 
+import io.regent.broker.api.BrokerApis;
+import io.regent.broker.api.config.LogbackLoggers;
+import io.regent.broker.api.controller.ControllerOnlyHandler;
 import io.regent.broker.cluster.AdvertisedEndpoints;
 import io.regent.broker.cluster.BrokerIdentity;
 import io.regent.broker.cluster.BrokerMetrics;
 import io.regent.broker.cluster.ClusterAccess;
 import io.regent.broker.cluster.ConfigFeeds;
+import io.regent.broker.cluster.ConsumerOffsetZnodes;
 import io.regent.broker.cluster.ControlledShutdownRequester;
 import io.regent.broker.cluster.KnownController;
 import io.regent.broker.cluster.LocalControllerNode;
 import io.regent.broker.cluster.LogDirFailureHandler;
-import io.regent.broker.api.config.LogbackLoggers;
 import io.regent.broker.cluster.NodeRegistration;
 import io.regent.broker.cluster.RemoteCluster;
 import io.regent.broker.cluster.RunningReassignments;
-import io.regent.broker.fault.StoppableClock;
 import io.regent.broker.cluster.TopicConfigFeed;
 import io.regent.broker.cluster.ZkConfigStore;
-import io.regent.broker.cluster.ZkConsumerOffsets;
-import io.regent.broker.api.BrokerApis;
-import io.regent.broker.api.controller.ControllerOnlyHandler;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PluginClasses;
+import io.regent.broker.fault.StoppableClock;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.ReplicaGroupPartitions;
 import io.regent.broker.log.manager.LogManager;
@@ -49,7 +49,6 @@ import io.regent.broker.replica.fetcher.BlockingSender;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.broker.txn.TransactionCoordinator;
 import io.regent.controller.threads.EssentialThreads;
-import io.regent.controller.zk.registry.ConsumerOffsets;
 import io.regent.controller.zk.registry.EntityConfigs;
 import io.regent.controller.zk.registry.LogDirFailureNotifier;
 import io.regent.metadata.BrokerRegistration;
@@ -410,7 +409,7 @@ final class BrokerAssembly {
                 nodeRegistration::epoch,
                 controllerChannel,
                 configStore,
-                new ZkConsumerOffsets(new ConsumerOffsets(cluster.session())),
+                new ConsumerOffsetZnodes(cluster.session()),
                 config.requestTimeoutMs());
         transactions = new TransactionCoordinator(
                 config,

@@ -18,7 +18,7 @@ import org.apache.zookeeper.util.ServiceUtils;
  * A cluster of brokers over a real ZooKeeper, which end with the test. All clusters share one ZooKeeper server, each in a
  * chroot of its own.
  */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
     private static TestingServer zooKeeper;
@@ -28,7 +28,7 @@ final class TestCluster implements AutoCloseable {
     private final Deque<BrokerServer> running = new ArrayDeque<>();
 
     /** @param dir where the nodes have their logs */
-    TestCluster(Path dir) throws Exception {
+    public TestCluster(Path dir) throws Exception {
         this.dir = dir;
         this.zooKeeperConnect = zooKeeper().getConnectString() + "/cluster" + CLUSTERS.incrementAndGet();
     }
@@ -54,7 +54,7 @@ final class TestCluster implements AutoCloseable {
         return new TestingServer(new InstanceSpec(data, port, -1, -1, true, -1), true);
     }
 
-    BrokerServer start(int id) {
+    public BrokerServer start(int id) {
         return start(id, Map.of());
     }
 
@@ -78,7 +78,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Where this cluster's znodes are, as {@code zookeeper.connect} has it. */
-    String zooKeeperConnect() {
+    public String zooKeeperConnect() {
         return zooKeeperConnect;
     }
 

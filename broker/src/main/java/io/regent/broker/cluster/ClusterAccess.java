@@ -116,7 +116,7 @@ public record ClusterAccess(
 
     /** Whether ZooKeeper can be reached now. */
     public boolean isConnected() {
-        return connection.stateName().equals("SYNC_CONNECTED");
+        return connection.state() == ZooKeeperSession.State.CONNECTED;
     }
 
     /** Blocks until the call has completed, as each call has a timeout. A failure becomes a {@link StartupException}. */

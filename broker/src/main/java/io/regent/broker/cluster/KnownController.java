@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** What this node knows of the controller, from its own one and from ZooKeeper. Any thread. */
-public record KnownController(LocalControllerNode node, ClusterZnodes znodes) implements BrokerInsight.ControllerInsight {
+public record KnownController(LocalControllerNode node, ClusterZnodes znodes)
+        implements BrokerInsight.ControllerInsight {
     @Override
     public int epoch() {
         return node.knownEpoch();

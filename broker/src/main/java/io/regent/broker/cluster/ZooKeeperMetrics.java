@@ -27,18 +27,9 @@ final class ZooKeeperMetrics implements ZkSession.Listener, AutoCloseable {
     ZooKeeperMetrics(ZooKeeperSession session) {
         this.session = session;
         connects.mark();
-        events.newGauge(STATE, this::state);
+        events.newGauge(STATE, () -> session.state().name());
         session.timeCalls(client.newHistogram(LATENCY)::update);
         session.addListener(this);
-    }
-
-    /** Kafka shows the state of ZooKeeper's client, not its last event. */
-    private String state() {
-        return switch (session.stateName()) {
-            case "SYNC_CONNECTED" -> "CONNECTED";
-            case "CLOSED" -> "CLOSED";
-            default -> "CONNECTING";
-        };
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.regent.broker.config;
 
+import com.google.common.primitives.Ints;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;
-import com.google.common.primitives.Ints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

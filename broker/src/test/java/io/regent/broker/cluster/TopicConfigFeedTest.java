@@ -2,9 +2,9 @@ package io.regent.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.BrokerAssembly;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -51,7 +51,7 @@ class TopicConfigFeedTest {
         scheduler.startup();
         BrokerConfig config =
                 BrokerConfig.fromMap(Map.of("zookeeper.connect", "127.0.0.1:2181", "log.dirs", dir.toString()));
-        logs = new LogManager(BrokerAssembly.logSettings(config), Time.SYSTEM, scheduler, traffic);
+        logs = new LogManager(LogManagerSettings.from(config), Time.SYSTEM, scheduler, traffic);
         feed = new TopicConfigFeed(reader, reader, logs);
     }
 

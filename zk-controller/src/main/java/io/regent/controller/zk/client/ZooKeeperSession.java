@@ -43,7 +43,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     /** Whether the chroot exists, without which listeners could do nothing. */
     private boolean ready;
 
-    private volatile String stateName = "CONNECTING";
+    private volatile State state = State.CONNECTING;
     private volatile boolean closed;
     private volatile LongConsumer latenciesMs = latencyMs -> {};
 
@@ -111,9 +111,16 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         this.latenciesMs = latenciesMs;
     }
 
-    /** The last event of the session, by ZooKeeper's name for it. Any thread. */
-    public String stateName() {
-        return stateName;
+    /** The states of ZooKeeper's client, by its own names. A lost connection or session is {@code CONNECTING} again. */
+    public enum State {
+        CONNECTING,
+        CONNECTED,
+        CLOSED
+    }
+
+    /** Any thread. */
+    public State state() {
+        return state;
     }
 
     @Override
@@ -136,7 +143,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
             wrongServer = last.servers().connected();
             Thread.ofPlatform().daemon().name("zookeeper-close").start(() -> endSession(last));
         });
-        stateName = "CONNECTING";
+        state = State.CONNECTING;
         announce(Listener::expired);
         open();
     }
@@ -179,7 +186,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         closed = true;
         end(ZooKeeperSession::endSession);
         thread.close();
-        stateName = "CLOSED";
+        state = State.CLOSED;
     }
 
     private static void endSession(SessionClient last) {
@@ -225,7 +232,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         @Override
         public void connected() {
             connected = true;
-            stateName = "SYNC_CONNECTED";
+            state = State.CONNECTED;
             ZkHandle present = keeper.handle();
             String id = Long.toHexString(present.sessionId());
             if (handle.isEmpty()) {
@@ -242,7 +249,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         @Override
         public void disconnected() {
             connected = false;
-            stateName = "DISCONNECTED";
+            state = State.CONNECTING;
             LOG.warn("The connection to ZooKeeper is lost; the session is kept");
             announce(Listener::suspended);
         }
@@ -251,7 +258,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         public void expired() {
             connected = false;
             handle = Optional.empty();
-            stateName = "EXPIRED";
+            state = State.CONNECTING;
             LOG.warn("The ZooKeeper session has expired; a new one is being opened");
             announce(Listener::expired);
             open();

@@ -143,7 +143,7 @@ class TopicCacheTest extends LossyStore {
     }
 
     private boolean isConnected() {
-        return session.stateName().equals("SYNC_CONNECTED");
+        return session.state() == ZooKeeperSession.State.CONNECTED;
     }
 
     @Test

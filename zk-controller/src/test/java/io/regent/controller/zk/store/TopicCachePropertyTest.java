@@ -164,7 +164,7 @@ class TopicCachePropertyTest {
     }
 
     private static void awaitState(ZooKeeperSession session, boolean connected) {
-        await().atMost(PATIENCE).until(() -> session.stateName().equals("SYNC_CONNECTED") == connected);
+        await().atMost(PATIENCE).until(() -> (session.state() == ZooKeeperSession.State.CONNECTED) == connected);
     }
 
     private ZkStore store(ZooKeeperSession session, StoreProbe probe) {

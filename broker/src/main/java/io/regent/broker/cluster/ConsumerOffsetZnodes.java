@@ -1,14 +1,17 @@
-package io.regent.controller.zk.registry;
+package io.regent.broker.cluster;
 
+import io.regent.broker.api.group.ZooKeeperOffsets;
 import io.regent.controller.zk.client.RetriedCall;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.registry.ClusterZnodes;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.common.PathUtils;
@@ -19,17 +22,17 @@ import org.apache.zookeeper.common.PathUtils;
  *
  * <p>Thread-safe. Futures complete on the session's thread, and fail as those of {@link ClusterZnodes}.
  */
-public final class ConsumerOffsets {
+public final class ConsumerOffsetZnodes implements ZooKeeperOffsets {
 
     private final ZkSession session;
 
-    public ConsumerOffsets(ZkSession session) {
+    public ConsumerOffsetZnodes(ZkSession session) {
         this.session = session;
     }
 
-    /** The committed offset; empty if the group has none. */
-    public CompletableFuture<OptionalLong> read(String group, String topic, int partition) {
-        String path = path(group, topic, partition);
+    @Override
+    public CompletableFuture<OptionalLong> read(String group, TopicPartition partition) {
+        String path = path(group, partition);
         return call(
                 path,
                 handle -> handle.read(path)
@@ -38,8 +41,9 @@ public final class ConsumerOffsets {
                                 .orElseGet(OptionalLong::empty)));
     }
 
-    public CompletableFuture<Void> write(String group, String topic, int partition, long offset) {
-        String path = path(group, topic, partition);
+    @Override
+    public CompletableFuture<Void> write(String group, TopicPartition partition, long offset) {
+        String path = path(group, partition);
         byte[] data = Long.toString(offset).getBytes(StandardCharsets.UTF_8);
         return call(path, handle -> set(handle, path, data));
     }
@@ -68,8 +72,8 @@ public final class ConsumerOffsets {
         return thrown == null ? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(thrown);
     }
 
-    private static String path(String group, String topic, int partition) {
-        return "/consumers/" + group + "/offsets/" + topic + "/" + partition;
+    private static String path(String group, TopicPartition partition) {
+        return "/consumers/" + group + "/offsets/" + partition.topic() + "/" + partition.partition();
     }
 
     /** @param path rejected if it is not a valid path in ZooKeeper */

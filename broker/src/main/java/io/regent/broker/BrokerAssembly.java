@@ -3,6 +3,8 @@ package io.regent.broker;
 import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.config.LogbackLoggers;
 import io.regent.broker.api.controller.ControllerOnlyHandler;
+import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.cluster.AdvertisedEndpoints;
 import io.regent.broker.cluster.BrokerIdentity;
 import io.regent.broker.cluster.BrokerMetrics;
@@ -24,7 +26,7 @@ import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PluginClasses;
 import io.regent.broker.fault.StoppableClock;
 import io.regent.broker.group.LocalGroupCoordinator;
-import io.regent.broker.group.ReplicaGroupPartitions;
+import io.regent.broker.group.ReplicaOffsetsTopic;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.metadata.BrokerMetadata;
@@ -38,14 +40,12 @@ import io.regent.broker.plugin.SecurityProviders;
 import io.regent.broker.plugin.YammerReporters;
 import io.regent.broker.quota.CallbackMetadata;
 import io.regent.broker.quota.ClientQuotas;
-import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.AlterPartitionSender;
-import io.regent.broker.replica.control.ControllerChannel;
 import io.regent.broker.replica.control.ControllerEpochGuard;
 import io.regent.broker.replica.control.ReplicaManager;
-import io.regent.broker.replica.fetcher.BlockingSender;
+import io.regent.broker.time.MonotonicTime;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.broker.txn.TransactionCoordinator;
 import io.regent.controller.threads.EssentialThreads;
@@ -392,7 +392,7 @@ final class BrokerAssembly {
         groups = new LocalGroupCoordinator(
                 brokerId,
                 config,
-                new ReplicaGroupPartitions(replicas.partitions(), replicas.appends()),
+                new ReplicaOffsetsTopic(replicas.partitions(), replicas.appends()),
                 sensors,
                 KafkaYammerMetrics.defaultRegistry());
         parts.push("group coordinator", groups);

@@ -24,6 +24,8 @@ class LayersTest {
                         "io.regent.broker.log.directory",
                         "io.regent.broker.log.cleaner",
                         "io.regent.broker.log.manager",
+                        "io.regent.broker.time",
+                        "io.regent.broker.client",
                         "io.regent.broker.replica",
                         "io.regent.broker.replica.fetcher",
                         "io.regent.broker.replica.serving",

@@ -8,9 +8,9 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.regent.broker.api.config.TopicConfigs;
+import io.regent.broker.client.SocketSettings;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.network.NetworkSettings;
-import io.regent.broker.replica.PeerSockets;
 import io.regent.broker.replica.ReplicaSettings;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
@@ -81,7 +81,7 @@ class SettingsAreUsedTest {
 
     @ArchTest
     static void everySettingOfABrokerIsUsed(JavaClasses classes) {
-        Stream.of(NetworkSettings.class, ReplicaSettings.class, PeerSockets.class, LogManagerSettings.class)
+        Stream.of(NetworkSettings.class, ReplicaSettings.class, SocketSettings.class, LogManagerSettings.class)
                 .flatMap(type -> Stream.of(type.getNestMembers()))
                 .filter(Class::isRecord)
                 .forEach(

@@ -1,7 +1,7 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.broker.replica.control.ControllerChannel;
+import io.regent.broker.client.ControllerChannel;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -2,8 +2,8 @@ package io.regent.broker.cluster;
 
 import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.group.ZooKeeperOffsets;
+import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.config.ConfigStore;
-import io.regent.broker.replica.control.ControllerChannel;
 import io.regent.broker.txn.ProducerIds;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;

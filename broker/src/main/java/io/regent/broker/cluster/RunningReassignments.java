@@ -1,11 +1,11 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
-import io.regent.broker.replica.control.ControllerChannel;
-import io.regent.broker.replica.fetcher.BlockingSender;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -31,12 +31,12 @@ final class GroupLog {
 
     private final TopicPartition partition;
     private final int electedInEpoch;
-    private final GroupPartitions partitions;
+    private final OffsetsTopic partitions;
     private final Compression compression;
     private final CoordinatorRecordSerde serde = new CoordinatorRecordSerde();
 
-    /** @param electedInEpoch as of {@link GroupPartitions#append} */
-    GroupLog(TopicPartition partition, int electedInEpoch, GroupPartitions partitions, Compression compression) {
+    /** @param electedInEpoch as of {@link OffsetsTopic#append} */
+    GroupLog(TopicPartition partition, int electedInEpoch, OffsetsTopic partitions, Compression compression) {
         this.partition = partition;
         this.electedInEpoch = electedInEpoch;
         this.partitions = partitions;

@@ -75,7 +75,7 @@ final class GroupPartition {
     record Environment(
             GroupCoordinatorConfig config,
             short requiredAcks,
-            GroupPartitions partitions,
+            OffsetsTopic partitions,
             CoordinatorEventProcessor events,
             Timer timer,
             Time time,

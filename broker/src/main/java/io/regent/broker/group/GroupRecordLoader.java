@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class GroupRecordLoader {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRecordLoader.class);
 
-    private final GroupPartitions partitions;
+    private final OffsetsTopic partitions;
     private final GroupPartition target;
     private final GroupCoordinatorShard groups;
     private final LogScan scan;
@@ -36,7 +36,7 @@ final class GroupRecordLoader {
     private long skipped;
 
     /** @param bufferBytes offsets.load.buffer.size */
-    GroupRecordLoader(GroupPartitions partitions, GroupPartition target, int bufferBytes) {
+    GroupRecordLoader(OffsetsTopic partitions, GroupPartition target, int bufferBytes) {
         this.partitions = partitions;
         this.target = target;
         this.groups = target.loading();

@@ -50,7 +50,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
     /** How long closing waits for a running load to finish its current read. */
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
-    private final GroupPartitions logs;
+    private final OffsetsTopic logs;
     private final GroupCoordinatorConfig config;
     private final GroupRequests requests;
     private final GroupMetrics groupMetrics;
@@ -71,7 +71,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
 
     /** @param config the broker's configuration, of which the group.* and offsets.* keys are read */
     public LocalGroupCoordinator(
-            int brokerId, AbstractConfig config, GroupPartitions logs, Metrics metrics, MetricsRegistry registry) {
+            int brokerId, AbstractConfig config, OffsetsTopic logs, Metrics metrics, MetricsRegistry registry) {
         this.logs = logs;
         this.config = new GroupCoordinatorConfig(config);
         this.requests = new GroupRequests(this, this.config);

@@ -2,6 +2,7 @@ package io.regent.broker.replica;
 
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.time.MonotonicTime;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 

@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import io.regent.broker.client.SocketSettings;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.server.config.QuotaConfigs;
@@ -46,7 +47,7 @@ public record ReplicaSettings(
             int waitMaxMs,
             int backoffMs,
             int socketTimeoutMs,
-            PeerSockets sockets) {}
+            SocketSettings sockets) {}
 
     /**
      * @param brokerId the id this broker runs under, which may have been generated
@@ -67,7 +68,7 @@ public record ReplicaSettings(
                         config.getInt(ReplicationConfigs.REPLICA_FETCH_WAIT_MAX_MS_CONFIG),
                         config.getInt(ReplicationConfigs.REPLICA_FETCH_BACKOFF_MS_CONFIG),
                         config.getInt(ReplicationConfigs.REPLICA_SOCKET_TIMEOUT_MS_CONFIG),
-                        PeerSockets.ofFollowers(config)),
+                        SocketSettings.ofFollowers(config)),
                 new ReplicationThrottle.Window(
                         config.getInt(QuotaConfigs.NUM_REPLICATION_QUOTA_SAMPLES_CONFIG),
                         config.getInt(QuotaConfigs.REPLICATION_QUOTA_WINDOW_SIZE_SECONDS_CONFIG)),

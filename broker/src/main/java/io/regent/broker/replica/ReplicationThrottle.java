@@ -2,6 +2,7 @@ package io.regent.broker.replica;
 
 import com.google.common.collect.MapMaker;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.time.MonotonicTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

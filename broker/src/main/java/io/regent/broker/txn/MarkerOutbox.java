@@ -78,8 +78,8 @@ final class MarkerOutbox {
     }
 
     private final PartitionLeaders leaders;
-    private final MarkerLink link;
-    private final Turns turns;
+    private final MarkerSender link;
+    private final TaskQueue turns;
     private final Listener listener;
     private final Deque<Need> ready = new ArrayDeque<>();
     /** By broker. */
@@ -92,7 +92,7 @@ final class MarkerOutbox {
 
     private boolean leadersChanged;
 
-    MarkerOutbox(PartitionLeaders leaders, MarkerLink link, Turns turns, Listener listener) {
+    MarkerOutbox(PartitionLeaders leaders, MarkerSender link, TaskQueue turns, Listener listener) {
         this.leaders = leaders;
         this.link = link;
         this.turns = turns;

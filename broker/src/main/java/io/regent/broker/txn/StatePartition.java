@@ -24,7 +24,7 @@ final class StatePartition {
     record Write(
             TransactionalId id,
             Optional<TransactionMetadata> next,
-            Attempt attempt,
+            PendingOperation attempt,
             long deadlineMs,
             SimpleRecord record) {}
 

@@ -1,11 +1,12 @@
 package io.regent.broker.txn;
 
+import io.regent.broker.client.AsyncSender;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
-import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.PartitionListener;
 import io.regent.broker.replica.control.LeadershipListener;
 import io.regent.broker.replica.control.ReplicaManager;
+import io.regent.broker.time.MonotonicTime;
 import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -75,8 +76,8 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
     private final PartitionListener progress = new Progress();
     private final ReplicaStateLog log;
     private final MarkerWriter markers;
-    private final BrokerLink markerLink;
-    private final Coordinator coordinator;
+    private final AsyncSender markerLink;
+    private final TransactionStateMachine coordinator;
     private final TransactionMetrics metrics;
     private final TransactionRequests requests;
     private final TransactionVerifier verifier;
@@ -92,12 +93,12 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
                 environment.replicas().appends(),
                 config.getInt(TransactionLogConfigs.TRANSACTIONS_LOAD_BUFFER_SIZE_CONFIG));
         this.markers = new MarkerWriter(environment.replicas().appends(), environment.groups(), requestTimeoutMs);
-        this.markerLink = new BrokerLink(
+        this.markerLink = new AsyncSender(
                 "broker-" + environment.brokerId() + "-transaction-markers",
                 environment.interBrokerListener(),
                 requestTimeoutMs);
-        this.coordinator = new Coordinator(
-                new Coordinator.Settings(
+        this.coordinator = new TransactionStateMachine(
+                new TransactionStateMachine.Settings(
                         environment.partitionCount(),
                         requestTimeoutMs,
                         config.getInt(TransactionStateManagerConfigs.TRANSACTIONAL_ID_EXPIRATION_MS_CONFIG),
@@ -107,7 +108,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
                         config.getInt(
                                 TransactionStateManagerConfigs
                                         .TRANSACTIONS_REMOVE_EXPIRED_TRANSACTIONAL_ID_CLEANUP_INTERVAL_MS_CONFIG)),
-                new Coordinator.Surroundings(
+                new TransactionStateMachine.Environment(
                         log,
                         new MetadataLeaders(environment.metadata(), environment.partitionsOf()),
                         this::sendMarkers,
@@ -166,7 +167,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
     }
 
     /** Has the owning thread do something. After the close it is not done, and {@code refusal} runs. */
-    void tell(Consumer<Coordinator> task, Runnable refusal) {
+    void tell(Consumer<TransactionStateMachine> task, Runnable refusal) {
         inbox.add(() -> {
             if (closed) {
                 refusal.run();

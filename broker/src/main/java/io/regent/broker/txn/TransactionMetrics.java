@@ -10,7 +10,7 @@ final class TransactionMetrics implements AutoCloseable {
             new KafkaMetricsGroup("kafka.coordinator.transaction", "TransactionCoordinator");
     private final Map<String, IntSupplier> gauges;
 
-    TransactionMetrics(Coordinator coordinator) {
+    TransactionMetrics(TransactionStateMachine coordinator) {
         gauges = Map.of(
                 "OpenTransactionsCount", coordinator::openTransactions,
                 "UnwrittenMarkersCount", coordinator::unwrittenMarkers);

@@ -47,15 +47,15 @@ public final class TransactionRequests {
             String transactionalId, int timeoutMs, Optional<ProducerIdAndEpoch> expected) {
         if (timeoutMs <= 0 || timeoutMs > maxTimeoutMs) {
             return CompletableFuture.completedFuture(
-                    initialized(Attempt.Outcome.refused(Errors.INVALID_TRANSACTION_TIMEOUT)));
+                    initialized(PendingOperation.Outcome.refused(Errors.INVALID_TRANSACTION_TIMEOUT)));
         }
         return request(
                         transactionalId,
-                        new TransactionRequest.InitProducerId(timeoutMs, expected, OptionalLong.empty()))
+                        new TransactionOperation.InitProducerId(timeoutMs, expected, OptionalLong.empty()))
                 .thenApply(TransactionRequests::initialized);
     }
 
-    private static InitProducerIdResponseData initialized(Attempt.Outcome outcome) {
+    private static InitProducerIdResponseData initialized(PendingOperation.Outcome outcome) {
         ProducerIdAndEpoch producer = outcome.error() == Errors.NONE ? outcome.producer() : ProducerIdAndEpoch.NONE;
         return new InitProducerIdResponseData()
                 .setErrorCode(outcome.error().code())
@@ -65,23 +65,23 @@ public final class TransactionRequests {
 
     public CompletableFuture<Errors> addPartitions(
             String transactionalId, ProducerIdAndEpoch producer, Set<TopicPartition> partitions) {
-        return request(transactionalId, new TransactionRequest.AddPartitions(producer, partitions))
-                .thenApply(Attempt.Outcome::error);
+        return request(transactionalId, new TransactionOperation.AddPartitions(producer, partitions))
+                .thenApply(PendingOperation.Outcome::error);
     }
 
     public CompletableFuture<Errors> end(String transactionalId, ProducerIdAndEpoch producer, boolean commit) {
-        return request(transactionalId, new TransactionRequest.EndTransaction(producer, commit))
-                .thenApply(Attempt.Outcome::error);
+        return request(transactionalId, new TransactionOperation.EndTransaction(producer, commit))
+                .thenApply(PendingOperation.Outcome::error);
     }
 
-    private CompletableFuture<Attempt.Outcome> request(String transactionalId, TransactionRequest request) {
+    private CompletableFuture<PendingOperation.Outcome> request(String transactionalId, TransactionOperation request) {
         if (transactionalId == null || transactionalId.isEmpty()) {
-            return CompletableFuture.completedFuture(Attempt.Outcome.refused(Errors.INVALID_REQUEST));
+            return CompletableFuture.completedFuture(PendingOperation.Outcome.refused(Errors.INVALID_REQUEST));
         }
-        CompletableFuture<Attempt.Outcome> answer = new CompletableFuture<>();
+        CompletableFuture<PendingOperation.Outcome> answer = new CompletableFuture<>();
         coordinator.tell(
                 owner -> owner.request(transactionalId, request, answer::complete),
-                () -> answer.complete(Attempt.Outcome.refused(Errors.COORDINATOR_NOT_AVAILABLE)));
+                () -> answer.complete(PendingOperation.Outcome.refused(Errors.COORDINATOR_NOT_AVAILABLE)));
         return answer;
     }
 
@@ -94,21 +94,23 @@ public final class TransactionRequests {
                 errors.put(
                         partition,
                         found.error() == Errors.NONE
-                                ? TransactionRequest.verify(producer, partition, found.metadata())
+                                ? TransactionOperation.verify(producer, partition, found.metadata())
                                 : found.error());
             }
             return errors;
         });
     }
 
-    private CompletableFuture<Coordinator.Found> find(String transactionalId) {
+    private CompletableFuture<TransactionStateMachine.Found> find(String transactionalId) {
         if (transactionalId == null || transactionalId.isEmpty()) {
-            return CompletableFuture.completedFuture(new Coordinator.Found(Errors.INVALID_REQUEST, Optional.empty()));
+            return CompletableFuture.completedFuture(
+                    new TransactionStateMachine.Found(Errors.INVALID_REQUEST, Optional.empty()));
         }
-        CompletableFuture<Coordinator.Found> found = new CompletableFuture<>();
+        CompletableFuture<TransactionStateMachine.Found> found = new CompletableFuture<>();
         coordinator.tell(
                 owner -> found.complete(owner.find(transactionalId)),
-                () -> found.complete(new Coordinator.Found(Errors.COORDINATOR_NOT_AVAILABLE, Optional.empty())));
+                () -> found.complete(
+                        new TransactionStateMachine.Found(Errors.COORDINATOR_NOT_AVAILABLE, Optional.empty())));
         return found;
     }
 

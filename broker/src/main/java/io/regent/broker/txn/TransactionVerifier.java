@@ -1,5 +1,6 @@
 package io.regent.broker.txn;
 
+import io.regent.broker.client.AsyncSender;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
@@ -46,8 +47,8 @@ public final class TransactionVerifier implements AutoCloseable {
     private final PartitionRegistry partitions;
     private final MetadataCache metadata;
     private final TransactionRequests coordinated;
-    private final BrokerLink link;
-    private final VerificationLink others;
+    private final AsyncSender link;
+    private final RemoteVerifier others;
 
     /** @param timeoutMs for an answer of another broker */
     TransactionVerifier(
@@ -57,8 +58,8 @@ public final class TransactionVerifier implements AutoCloseable {
         this.partitions = environment.replicas().partitions();
         this.metadata = environment.metadata();
         this.coordinated = coordinated;
-        this.link = new BrokerLink("broker-" + brokerId + "-transaction-verification", interBrokerListener, timeoutMs);
-        this.others = new VerificationLink(link::send);
+        this.link = new AsyncSender("broker-" + brokerId + "-transaction-verification", interBrokerListener, timeoutMs);
+        this.others = new RemoteVerifier(link::send);
     }
 
     void start() {

@@ -14,7 +14,7 @@ final class TransactionalId {
     private final String name;
     private Optional<TransactionMetadata> current = Optional.empty();
     private boolean beingWritten;
-    private List<Attempt> waiting = new ArrayList<>(0);
+    private List<PendingOperation> waiting = new ArrayList<>(0);
 
     /** When the open transaction began, on the monotonic clock. */
     private long startedAtMs;
@@ -87,14 +87,14 @@ final class TransactionalId {
                 && monotonicMs - updatedAtMs >= durationMs;
     }
 
-    void await(Attempt attempt) {
-        waiting.removeIf(Attempt::isAnswered);
+    void await(PendingOperation attempt) {
+        waiting.removeIf(PendingOperation::isAnswered);
         waiting.add(attempt);
     }
 
     /** Those that waited for a change, oldest first. */
-    List<Attempt> takeWaiting() {
-        List<Attempt> all = waiting;
+    List<PendingOperation> takeWaiting() {
+        List<PendingOperation> all = waiting;
         waiting = new ArrayList<>(0);
         return all;
     }

@@ -23,7 +23,7 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 /**
  * Partitions of {@code __consumer_offsets} on real logs. The test sets which are led, and when appends are replicated.
  */
-final class LoggedPartitions implements GroupPartitions, AutoCloseable {
+final class LoggedPartitions implements OffsetsTopic, AutoCloseable {
     private final KafkaScheduler scheduler = new KafkaScheduler(1);
     private final LogManager logs;
     private final Map<TopicPartition, Integer> led = new ConcurrentHashMap<>();

@@ -64,7 +64,7 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     long endOffset;
 
     private final Deque<Runnable> tasks = new ArrayDeque<>();
-    private final Coordinator coordinator;
+    private final TransactionStateMachine coordinator;
     private long highWatermark;
     /** Since which epoch the replica has led without interruption; -1 while it follows. */
     private int leaderEpoch = -1;
@@ -73,9 +73,10 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     private long producerIds = 100;
 
     CoordinatorFixture() {
-        coordinator = new Coordinator(
-                new Coordinator.Settings(1, WRITE_TIMEOUT_MS, EXPIRATION_MS, ABORT_INTERVAL_MS, ABORT_INTERVAL_MS),
-                new Coordinator.Surroundings(
+        coordinator = new TransactionStateMachine(
+                new TransactionStateMachine.Settings(
+                        1, WRITE_TIMEOUT_MS, EXPIRATION_MS, ABORT_INTERVAL_MS, ABORT_INTERVAL_MS),
+                new TransactionStateMachine.Environment(
                         this,
                         this,
                         (broker, markers) -> {
@@ -120,8 +121,8 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     }
 
     /** Sends a request; the turn has not ended yet. */
-    CompletableFuture<Attempt.Outcome> receive(String id, TransactionRequest request) {
-        CompletableFuture<Attempt.Outcome> answer = new CompletableFuture<>();
+    CompletableFuture<PendingOperation.Outcome> receive(String id, TransactionOperation request) {
+        CompletableFuture<PendingOperation.Outcome> answer = new CompletableFuture<>();
         coordinator.request(id, request, answer::complete);
         return answer;
     }
@@ -131,37 +132,38 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     }
 
     /** Sends a request. The returned future has the outcome when it is answered. */
-    CompletableFuture<Attempt.Outcome> request(String id, TransactionRequest request) {
-        CompletableFuture<Attempt.Outcome> answer = receive(id, request);
+    CompletableFuture<PendingOperation.Outcome> request(String id, TransactionOperation request) {
+        CompletableFuture<PendingOperation.Outcome> answer = receive(id, request);
         turn();
         return answer;
     }
 
     /** As {@link #request}, with the followers up to date. */
-    Attempt.Outcome serve(String id, TransactionRequest request) {
-        CompletableFuture<Attempt.Outcome> answer = request(id, request);
+    PendingOperation.Outcome serve(String id, TransactionOperation request) {
+        CompletableFuture<PendingOperation.Outcome> answer = request(id, request);
         replicate();
         return answer.join();
     }
 
     /** A new producer with this id. */
-    CompletableFuture<Attempt.Outcome> init(String id) {
+    CompletableFuture<PendingOperation.Outcome> init(String id) {
         return request(
                 id,
-                new TransactionRequest.InitProducerId(TRANSACTION_TIMEOUT_MS, Optional.empty(), OptionalLong.empty()));
+                new TransactionOperation.InitProducerId(
+                        TRANSACTION_TIMEOUT_MS, Optional.empty(), OptionalLong.empty()));
     }
 
     /** A producer that has a transaction open over these partitions. */
     ProducerIdAndEpoch begin(String id, TopicPartition... partitions) {
-        CompletableFuture<Attempt.Outcome> initialized = init(id);
+        CompletableFuture<PendingOperation.Outcome> initialized = init(id);
         replicate();
         ProducerIdAndEpoch producer = initialized.join().producer();
-        serve(id, new TransactionRequest.AddPartitions(producer, Set.of(partitions)));
+        serve(id, new TransactionOperation.AddPartitions(producer, Set.of(partitions)));
         return producer;
     }
 
     /** What is replicated of an id. */
-    Coordinator.Found find(String id) {
+    TransactionStateMachine.Found find(String id) {
         return coordinator.find(id);
     }
 

@@ -64,13 +64,13 @@ class CoordinatorTimersTest {
     @ParameterizedTest
     @ValueSource(longs = {-DAY_MS, DAY_MS})
     void aWriteTimesOutAfterItsTimeoutAndNotBefore(long jumpMs) {
-        CompletableFuture<Attempt.Outcome> slow = coordinator.init(ID);
+        CompletableFuture<PendingOperation.Outcome> slow = coordinator.init(ID);
         coordinator.wallClockMs += jumpMs;
 
         coordinator.pass(CoordinatorFixture.WRITE_TIMEOUT_MS - 1);
         assertThat(slow).isNotDone();
         coordinator.pass(1);
-        assertThat(slow).isCompletedWithValue(Attempt.Outcome.refused(Errors.COORDINATOR_NOT_AVAILABLE));
+        assertThat(slow).isCompletedWithValue(PendingOperation.Outcome.refused(Errors.COORDINATOR_NOT_AVAILABLE));
     }
 
     @Test
@@ -79,7 +79,7 @@ class CoordinatorTimersTest {
         coordinator.pass(TRANSACTION_TIMEOUT_MS / 3);
         moveCoordinator();
         coordinator.pass(TRANSACTION_TIMEOUT_MS / 3);
-        coordinator.serve(ID, new TransactionRequest.AddPartitions(producer, Set.of(new TopicPartition("stock", 0))));
+        coordinator.serve(ID, new TransactionOperation.AddPartitions(producer, Set.of(new TopicPartition("stock", 0))));
 
         assertThat(stateAfter(TRANSACTION_TIMEOUT_MS / 3)).contains(TransactionState.ONGOING);
         assertThat(stateAfter(ABORT_INTERVAL_MS)).contains(TransactionState.PREPARE_ABORT);
@@ -99,7 +99,7 @@ class CoordinatorTimersTest {
     void aTransactionWhoseCommitIsBeingWrittenIsNotAborted() {
         ProducerIdAndEpoch producer = coordinator.begin(ID, ORDERS);
         coordinator.pass(TRANSACTION_TIMEOUT_MS);
-        var unused = coordinator.request(ID, new TransactionRequest.EndTransaction(producer, true));
+        var unused = coordinator.request(ID, new TransactionOperation.EndTransaction(producer, true));
 
         assertThat(stateAfter(ABORT_INTERVAL_MS)).contains(TransactionState.PREPARE_COMMIT);
         assertThat(stateAfter(ABORT_INTERVAL_MS)).contains(TransactionState.PREPARE_COMMIT);
@@ -113,7 +113,7 @@ class CoordinatorTimersTest {
         coordinator.pass(EXPIRATION_MS - ABORT_INTERVAL_MS);
         var unused = written == TransactionState.EMPTY
                 ? coordinator.init(ID)
-                : coordinator.request(ID, new TransactionRequest.AddPartitions(producer, Set.of(ORDERS)));
+                : coordinator.request(ID, new TransactionOperation.AddPartitions(producer, Set.of(ORDERS)));
 
         assertThat(stateAfter(ABORT_INTERVAL_MS)).contains(written);
         assertThat(stateAfter(ABORT_INTERVAL_MS)).contains(written);
@@ -131,7 +131,7 @@ class CoordinatorTimersTest {
     }
 
     private ProducerIdAndEpoch initialize() {
-        CompletableFuture<Attempt.Outcome> initialized = coordinator.init(ID);
+        CompletableFuture<PendingOperation.Outcome> initialized = coordinator.init(ID);
         coordinator.replicate();
         return initialized.join().producer();
     }

@@ -28,16 +28,16 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
 /** Another broker on a loopback port. It confirms every verification and marker, unless the test holds its responses. */
-final class FakePeer implements AutoCloseable {
+public final class FakePeer implements AutoCloseable {
     /** The verifications and markers that have arrived. */
-    final List<Request> received = new CopyOnWriteArrayList<>();
+    public final List<Request> received = new CopyOnWriteArrayList<>();
 
     private final int id;
     private final RequestServer server =
             new RequestServer(TestServer.config(Map.of("num.network.threads", "1", "num.io.threads", "1")));
     private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
-    FakePeer(int id) {
+    public FakePeer(int id) {
         this.id = id;
         server.bind();
         server.serve(ApiRouter.builder()
@@ -47,16 +47,16 @@ final class FakePeer implements AutoCloseable {
                 .build());
     }
 
-    Node node() {
+    public Node node() {
         return new Node(id, "127.0.0.1", server.boundPort(TestBroker.LISTENER));
     }
 
-    void hold() {
+    public void hold() {
         received.clear();
         released = new CompletableFuture<>();
     }
 
-    void release() {
+    public void release() {
         released.complete(null);
     }
 

@@ -386,7 +386,7 @@ class MarkerOutboxTest {
 
     private void commit(String id, TopicPartition... partitions) {
         ProducerIdAndEpoch producer = coordinator.begin(id, partitions);
-        coordinator.serve(id, new TransactionRequest.EndTransaction(producer, true));
+        coordinator.serve(id, new TransactionOperation.EndTransaction(producer, true));
     }
 
     private boolean isComplete(String id) {

@@ -16,7 +16,8 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 
 /** A broker: its replica of {@code __transaction_state}, and the real coordinator over it. */
 final class SimBroker implements StateLog, PartitionLeaders {
-    private static final Coordinator.Settings SETTINGS = new Coordinator.Settings(1, 200, 3_600_000, 100, 1_000);
+    private static final TransactionStateMachine.Settings SETTINGS =
+            new TransactionStateMachine.Settings(1, 200, 3_600_000, 100, 1_000);
 
     final int id;
     final SimStateReplica replica = new SimStateReplica();
@@ -24,7 +25,7 @@ final class SimBroker implements StateLog, PartitionLeaders {
     final Map<TopicPartition, Integer> metadata = new HashMap<>();
 
     private final SimWorld world;
-    private Coordinator coordinator;
+    private TransactionStateMachine coordinator;
     private int life;
     private boolean alive;
     private boolean turnIsDue;
@@ -46,9 +47,9 @@ final class SimBroker implements StateLog, PartitionLeaders {
         replica.leads = false;
         replica.epoch = -1;
         firstElectedIn = -1;
-        coordinator = new Coordinator(
+        coordinator = new TransactionStateMachine(
                 SETTINGS,
-                new Coordinator.Surroundings(
+                new TransactionStateMachine.Environment(
                         this,
                         this,
                         this::sendMarkers,
@@ -65,7 +66,7 @@ final class SimBroker implements StateLog, PartitionLeaders {
     }
 
     /** In the coordinator's thread, a moment later, and after all earlier tasks. */
-    void run(Consumer<Coordinator> task) {
+    void run(Consumer<TransactionStateMachine> task) {
         int now = life;
         latestTaskMs = Math.max(latestTaskMs, world.events.nowMs() + world.events.below(2));
         world.events.after(latestTaskMs - world.events.nowMs(), () -> {

@@ -48,7 +48,7 @@ final class SimProducer {
 
     void start() {
         call(
-                new TransactionRequest.InitProducerId(TIMEOUT_MS, Optional.empty(), OptionalLong.empty()),
+                new TransactionOperation.InitProducerId(TIMEOUT_MS, Optional.empty(), OptionalLong.empty()),
                 TRIES,
                 outcome -> {
                     if (outcome.error() == Errors.NONE) {
@@ -68,7 +68,7 @@ final class SimProducer {
         });
     }
 
-    private void call(TransactionRequest request, int tries, Consumer<Attempt.Outcome> next) {
+    private void call(TransactionOperation request, int tries, Consumer<PendingOperation.Outcome> next) {
         world.toCoordinator(id, request, outcome -> {
             boolean again = tries > 1
                     && switch (outcome.error()) {
@@ -101,7 +101,7 @@ final class SimProducer {
         for (int i = world.events.below(3); i >= 0; i--) {
             partitions.add(world.events.oneOf(world.partitionIds()));
         }
-        call(new TransactionRequest.AddPartitions(producer, partitions), TRIES, outcome -> {
+        call(new TransactionOperation.AddPartitions(producer, partitions), TRIES, outcome -> {
             if (outcome.error() == Errors.NONE) {
                 write(sent, new ArrayDeque<>(partitions), TRIES);
             } else {
@@ -144,7 +144,7 @@ final class SimProducer {
         }
         boolean commit = world.events.chance(70);
         sent.askedForCommit = commit;
-        call(new TransactionRequest.EndTransaction(producer, commit), TRIES, outcome -> {
+        call(new TransactionOperation.EndTransaction(producer, commit), TRIES, outcome -> {
             if (outcome.error() == Errors.NONE) {
                 sent.committed = Optional.of(commit);
                 world.events.within(5, this::begin);

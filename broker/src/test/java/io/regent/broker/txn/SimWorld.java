@@ -189,7 +189,7 @@ final class SimWorld {
         if (broker.isAlive()) {
             broker.metadata.keySet().retainAll(partitions.keySet());
             partitions.values().forEach(partition -> broker.metadata.put(partition.id, partition.leader()));
-            broker.run(Coordinator::metadataChanged);
+            broker.run(TransactionStateMachine::metadataChanged);
         }
     }
 
@@ -213,8 +213,9 @@ final class SimWorld {
     }
 
     /** A client's request to the coordinator, answered once: with REQUEST_TIMED_OUT if a message is lost. */
-    void toCoordinator(String id, TransactionRequest request, Consumer<Attempt.Outcome> reply) {
-        Consumer<Attempt.Outcome> once = once(reply, Attempt.Outcome.refused(Errors.REQUEST_TIMED_OUT));
+    void toCoordinator(String id, TransactionOperation request, Consumer<PendingOperation.Outcome> reply) {
+        Consumer<PendingOperation.Outcome> once =
+                once(reply, PendingOperation.Outcome.refused(Errors.REQUEST_TIMED_OUT));
         Runnable serve = () -> brokers.get(leader)
                 .run(owner -> owner.request(id, request, outcome -> send(() -> once.accept(outcome))));
         if (!isLost()) {
@@ -266,9 +267,9 @@ final class SimWorld {
     private void verify(String id, ProducerIdAndEpoch producer, TopicPartition partition, Consumer<Errors> next) {
         Consumer<Errors> once = once(next, Errors.NOT_ENOUGH_REPLICAS);
         send(() -> brokers.get(leader).run(owner -> {
-            Coordinator.Found found = owner.find(id);
+            TransactionStateMachine.Found found = owner.find(id);
             Errors error = found.error() == Errors.NONE
-                    ? TransactionRequest.verify(producer, partition, found.metadata())
+                    ? TransactionOperation.verify(producer, partition, found.metadata())
                     : Errors.NOT_ENOUGH_REPLICAS;
             Errors told = error == Errors.CONCURRENT_TRANSACTIONS ? Errors.NOT_ENOUGH_REPLICAS : error;
             send(() -> once.accept(told));

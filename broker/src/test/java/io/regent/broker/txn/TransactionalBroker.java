@@ -8,7 +8,7 @@ import io.regent.broker.api.records.ProduceHandler;
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.txn.TxnOffsetCommitHandler;
 import io.regent.broker.group.LocalGroupCoordinator;
-import io.regent.broker.group.ReplicaGroupPartitions;
+import io.regent.broker.group.ReplicaOffsetsTopic;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
@@ -88,7 +88,7 @@ final class TransactionalBroker implements AutoCloseable {
         groups = new LocalGroupCoordinator(
                 ID,
                 config,
-                new ReplicaGroupPartitions(replicas.partitions(), replicas.appends()),
+                new ReplicaOffsetsTopic(replicas.partitions(), replicas.appends()),
                 metrics,
                 new MetricsRegistry());
         groups.start(() -> 1);

@@ -1,6 +1,7 @@
 package io.regent.broker.replica.control;
 
 import com.google.common.collect.ImmutableSet;
+import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.replica.AlterPartitionChannel;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,7 +6,6 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.replica.AlterPartitionChannel;
 import io.regent.broker.replica.DelayedOperations;
-import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -22,6 +21,7 @@ import io.regent.broker.replica.serving.Fetches;
 import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
+import io.regent.broker.time.MonotonicTime;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +68,7 @@ public final class ReplicaManager implements AutoCloseable {
     private final ReplicaFetchers fetchers;
     private final LogDirMover logDirMover;
     private final LeadershipListeners leadershipListeners = new LeadershipListeners();
-    private final ControllerOrders control;
+    private final ControlRequestProcessor control;
     private final Appends appends;
     private final Fetches fetches;
     private final OffsetQueries offsets;
@@ -119,8 +119,8 @@ public final class ReplicaManager implements AutoCloseable {
         this.fetchers = new ReplicaFetchers(
                 settings.fetchers().fetchersPerBroker(), FetcherThread.factory(context, partitions));
         this.logDirMover = new LogDirMover(context, partitions);
-        this.control =
-                new ControllerOrders(context, partitions, watermarks, fetchers, logDirMover, leadershipListeners);
+        this.control = new ControlRequestProcessor(
+                context, partitions, watermarks, fetchers, logDirMover, leadershipListeners);
         this.appends = new Appends(partitions, context);
         PreferredReadReplica preferred =
                 new PreferredReadReplica(environment.replicaSelector(), environment.metadata());

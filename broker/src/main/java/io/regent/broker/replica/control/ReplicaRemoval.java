@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes replicas that do not belong to this broker any more. Called by {@link ControllerOrders}, one at a time, which
+ * Removes replicas that do not belong to this broker any more. Called by {@link ControlRequestProcessor}, one at a time, which
  * decides which they are.
  */
 final class ReplicaRemoval {

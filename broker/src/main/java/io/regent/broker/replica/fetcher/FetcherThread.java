@@ -1,11 +1,13 @@
 package io.regent.broker.replica.fetcher;
 
 import com.google.common.collect.Maps;
+import io.regent.broker.client.BlockingSender;
 import io.regent.broker.replica.FetcherMetrics;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.ReplicaSettings;
+import io.regent.broker.time.WakeUp;
 import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.fetcher;
 
+import io.regent.broker.client.BlockingSender;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.ReplicaSettings;
 import java.io.IOException;

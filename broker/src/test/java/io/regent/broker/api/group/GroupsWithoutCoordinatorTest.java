@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.api.routing.ApiRouter;
-import io.regent.broker.group.GroupPartitions;
 import io.regent.broker.group.LocalGroupCoordinator;
+import io.regent.broker.group.OffsetsTopic;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
@@ -146,7 +146,7 @@ class GroupsWithoutCoordinatorTest {
         assertThat(onTheWire.errorCounts()).containsKey(Errors.NOT_COORDINATOR);
     }
 
-    private static final class NothingLed implements GroupPartitions {
+    private static final class NothingLed implements OffsetsTopic {
         @Override
         public long append(
                 TopicPartition partition,

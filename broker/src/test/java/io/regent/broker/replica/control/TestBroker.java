@@ -1,20 +1,20 @@
 package io.regent.broker.replica.control;
 
+import io.regent.broker.client.SocketSettings;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.DelayedOperations;
-import io.regent.broker.replica.MonotonicTime;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
-import io.regent.broker.replica.PeerSockets;
 import io.regent.broker.replica.ReplicaMetrics;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.ReplicationThrottle;
 import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.TopicTraffic;
+import io.regent.broker.time.MonotonicTime;
 import io.regent.controller.zk.registry.WriteFence;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ public final class TestBroker implements AutoCloseable {
                 LAG_MS,
                 5_000,
                 new ReplicaSettings.FetcherSettings(
-                        1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000, PeerSockets.within(70_000)),
+                        1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000, SocketSettings.within(70_000)),
                 new ReplicationThrottle.Window(11, 1),
                 new ReplicaSettings.MoveSettings(1, new ReplicationThrottle.Window(11, 1)));
         replicas = new ReplicaManager(

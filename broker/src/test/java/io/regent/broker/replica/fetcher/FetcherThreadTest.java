@@ -6,6 +6,7 @@ import static io.regent.broker.replica.control.TestRecords.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.client.BlockingSender;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.control.PeerServer;
 import io.regent.broker.replica.control.TestBroker;

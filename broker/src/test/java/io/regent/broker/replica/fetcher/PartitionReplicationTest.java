@@ -12,6 +12,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.regent.broker.client.BlockingSender;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.control.PeerServer;

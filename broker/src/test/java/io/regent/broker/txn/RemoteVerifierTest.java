@@ -25,7 +25,7 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.junit.jupiter.api.Test;
 
 /** How other coordinators are asked whether a transaction has a partition. */
-class VerificationLinkTest {
+class RemoteVerifierTest {
     private static final Node COORDINATOR = new Node(2, "localhost", 9092);
     private static final ProducerIdAndEpoch PRODUCER = new ProducerIdAndEpoch(7, (short) 0);
     private static final ProducerIdAndEpoch SUCCESSOR = new ProducerIdAndEpoch(7, (short) 1);
@@ -47,7 +47,7 @@ class VerificationLinkTest {
     }
 
     private final List<Sent> sent = new ArrayList<>();
-    private final VerificationLink link = new VerificationLink((to, request) -> {
+    private final RemoteVerifier link = new RemoteVerifier((to, request) -> {
         sent.add(new Sent(request.build((short) 4), new CompletableFuture<>()));
         return sent.get(sent.size() - 1).answer();
     });
@@ -149,7 +149,7 @@ class VerificationLinkTest {
     @Test
     void onlySoManyVerificationsWaitForACoordinatorThatHangs() {
         var unused = ask(PRODUCER, ORDERS);
-        List<CompletableFuture<Map<TopicPartition, Errors>>> waiting = IntStream.range(0, VerificationLink.MAX_WAITING)
+        List<CompletableFuture<Map<TopicPartition, Errors>>> waiting = IntStream.range(0, RemoteVerifier.MAX_WAITING)
                 .mapToObj(number -> link.ask(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS)))
                 .toList();
 

@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinates the transactional ids of the partitions that this broker leads: has {@link TransactionRequest} decide,
+ * Coordinates the transactional ids of the partitions that this broker leads: has {@link TransactionOperation} decide,
  * writes what was decided, acts on it when it is replicated, and sends markers.
  *
  * <p>Confined to one thread, which tells it what happened, then calls {@link #endTurn}: all that was decided for one
  * partition in a turn is one batch. Nothing is answered, sent or decided anew on grounds of what may still be lost.
  */
-final class Coordinator {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+final class TransactionStateMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionStateMachine.class);
 
     /**
      * How long a request waits for the end of what is in its way. Clients that are refused ask again after 20 to 100 ms,
@@ -61,10 +61,10 @@ final class Coordinator {
      * @param monotonicMs for all intervals
      * @param thread runs a task in the coordinator's thread
      */
-    record Surroundings(
+    record Environment(
             StateLog log,
             PartitionLeaders leaders,
-            MarkerLink markers,
+            MarkerSender markers,
             Supplier<CompletableFuture<Long>> producerIds,
             LongSupplier wallClockMs,
             LongSupplier monotonicMs,
@@ -77,20 +77,20 @@ final class Coordinator {
     private final StateLog log;
     private final Supplier<CompletableFuture<Long>> producerIds;
     private final LongSupplier wallClockMs;
-    private final Turns turns;
+    private final TaskQueue turns;
     private final MarkerOutbox markers;
     private final Map<Integer, StatePartition> led = new TreeMap<>();
     private boolean checksWrites;
     private volatile int openTransactions;
     private volatile int unwrittenMarkers;
 
-    Coordinator(Settings settings, Surroundings surroundings) {
+    TransactionStateMachine(Settings settings, Environment environment) {
         this.settings = settings;
-        this.log = surroundings.log();
-        this.producerIds = surroundings.producerIds();
-        this.wallClockMs = surroundings.wallClockMs();
-        this.turns = new Turns(surroundings.monotonicMs(), surroundings.thread());
-        this.markers = new MarkerOutbox(surroundings.leaders(), surroundings.markers(), turns, this::complete);
+        this.log = environment.log();
+        this.producerIds = environment.producerIds();
+        this.wallClockMs = environment.wallClockMs();
+        this.turns = new TaskQueue(environment.monotonicMs(), environment.thread());
+        this.markers = new MarkerOutbox(environment.leaders(), environment.markers(), turns, this::complete);
         turns.after(settings.abortIntervalMs(), this::abortOverdue);
         turns.after(settings.expiryIntervalMs(), this::expireIds);
     }
@@ -167,11 +167,11 @@ final class Coordinator {
     }
 
     /** @param reply is called once, in a later turn at the latest */
-    void request(String id, TransactionRequest request, Consumer<Attempt.Outcome> reply) {
-        attempt(new Attempt(id, request, reply));
+    void request(String id, TransactionOperation request, Consumer<PendingOperation.Outcome> reply) {
+        attempt(new PendingOperation(id, request, reply));
     }
 
-    private void attempt(Attempt attempt) {
+    private void attempt(PendingOperation attempt) {
         if (attempt.isAnswered()) {
             return;
         }
@@ -183,7 +183,7 @@ final class Coordinator {
         }
     }
 
-    private void decide(Attempt attempt) {
+    private void decide(PendingOperation attempt) {
         StatePartition partition = led.get(partitionFor(attempt.id()));
         Errors unavailable = unavailable(partition);
         if (unavailable != Errors.NONE) {
@@ -197,16 +197,16 @@ final class Coordinator {
             return;
         }
         switch (attempt.request().decide(known, wallClockMs.getAsLong())) {
-            case Decision.Answer answer
+            case TransactionDecision.Answer answer
             when answer.error() == Errors.CONCURRENT_TRANSACTIONS -> await(attempt, id.orElseThrow());
-            case Decision.Answer answer -> attempt.answer(outcome(answer.error(), known));
-            case Decision.Write write -> write(partition, write.next(), attempt);
-            case Decision.AbortFirst first -> {
-                Attempt abort = new Attempt(attempt.id(), attempt.request(), done -> {});
+            case TransactionDecision.Answer answer -> attempt.answer(outcome(answer.error(), known));
+            case TransactionDecision.Write write -> write(partition, write.next(), attempt);
+            case TransactionDecision.AbortFirst first -> {
+                PendingOperation abort = new PendingOperation(attempt.id(), attempt.request(), done -> {});
                 write(partition, Optional.of(first.aborted()), abort);
                 await(attempt, id.orElseThrow());
             }
-            case Decision.NeedProducerId need ->
+            case TransactionDecision.NeedProducerId need ->
                 turns.when(producerIds.get(), (producerId, failure) -> {
                     if (failure == null) {
                         attempt.changeTo(need.next().apply(producerId));
@@ -218,8 +218,8 @@ final class Coordinator {
         }
     }
 
-    private static Attempt.Outcome outcome(Errors error, Optional<TransactionMetadata> state) {
-        return new Attempt.Outcome(
+    private static PendingOperation.Outcome outcome(Errors error, Optional<TransactionMetadata> state) {
+        return new PendingOperation.Outcome(
                 error, state.map(TransactionMetadata::producer).orElse(ProducerIdAndEpoch.NONE));
     }
 
@@ -230,14 +230,14 @@ final class Coordinator {
         return partition.isServing() ? Errors.NONE : Errors.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
-    private void await(Attempt attempt, TransactionalId id) {
+    private void await(PendingOperation attempt, TransactionalId id) {
         id.await(attempt);
         if (attempt.beginsToWait()) {
             turns.after(PATIENCE_MS, attempt::endWait);
         }
     }
 
-    private void write(StatePartition partition, Optional<TransactionMetadata> next, Attempt attempt) {
+    private void write(StatePartition partition, Optional<TransactionMetadata> next, PendingOperation attempt) {
         TransactionalId id = partition.findOrAdd(attempt.id());
         requireValid(id, next);
         id.beginWrite();
@@ -369,7 +369,7 @@ final class Coordinator {
         if (partition.isResigned()) {
             return;
         }
-        request(id, new TransactionRequest.Complete(prepared), done -> {
+        request(id, new TransactionOperation.Complete(prepared), done -> {
             if (done.error() != Errors.NONE) {
                 turns.after(RETRY_MS, () -> complete(partition, id, prepared));
             }
@@ -384,7 +384,7 @@ final class Coordinator {
     }
 
     private void abort(String id, TransactionMetadata overdue) {
-        request(id, new TransactionRequest.AbortOverdue(overdue), done -> {
+        request(id, new TransactionOperation.AbortOverdue(overdue), done -> {
             if (done.error() != Errors.NONE) {
                 LOG.debug("Could not abort the transaction of {} yet: {}", id, done.error());
             } else if (!done.producer().equals(overdue.producer())) {
@@ -399,7 +399,7 @@ final class Coordinator {
         idsThat(id -> id.isUnusedFor(settings.idExpirationMs(), nowMs))
                 .forEach((id, unused) -> request(
                         id,
-                        new TransactionRequest.Expire(unused),
+                        new TransactionOperation.Expire(unused),
                         done -> LOG.debug("Expiry of transactional id {}: {}", id, done.error())));
     }
 

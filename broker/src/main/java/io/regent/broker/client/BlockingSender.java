@@ -1,7 +1,6 @@
-package io.regent.broker.replica.fetcher;
+package io.regent.broker.client;
 
-import io.regent.broker.replica.MonotonicTime;
-import io.regent.broker.replica.PeerSockets;
+import io.regent.broker.time.MonotonicTime;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class BlockingSender implements AutoCloseable {
     }
 
     /** The {@link Interruption} abandoned the request, which may still take effect. */
-    static final class AbandonedException extends IOException {
+    public static final class AbandonedException extends IOException {
         private static final long serialVersionUID = 1L;
 
         AbandonedException(Node node) {
@@ -53,14 +52,14 @@ public final class BlockingSender implements AutoCloseable {
      * @param timeoutMs for connecting and for each answer
      */
     public BlockingSender(String name, ListenerName listener, int timeoutMs, Time time) {
-        this(name, listener, timeoutMs, PeerSockets.within(timeoutMs), time);
+        this(name, listener, timeoutMs, SocketSettings.within(timeoutMs), time);
     }
 
-    BlockingSender(String name, ListenerName listener, int timeoutMs, PeerSockets sockets, Time source) {
+    public BlockingSender(String name, ListenerName listener, int timeoutMs, SocketSettings sockets, Time source) {
         this.time = new MonotonicTime(source);
         this.timeoutMs = timeoutMs;
         this.metrics = new Metrics(time);
-        this.client = PeerClients.create(name, listener, timeoutMs, RECONNECT_AT_ONCE, sockets, time, metrics);
+        this.client = NetworkClients.create(name, listener, timeoutMs, RECONNECT_AT_ONCE, sockets, time, metrics);
     }
 
     /**
@@ -95,7 +94,7 @@ public final class BlockingSender implements AutoCloseable {
     }
 
     /** As {@link #send}, giving the body. */
-    <T extends AbstractResponse> T call(
+    public <T extends AbstractResponse> T call(
             Node node, AbstractRequest.Builder<? extends AbstractRequest> request, Class<T> responseType)
             throws IOException {
         return responseType.cast(send(node, request, Interruption.NONE).responseBody());

@@ -1,6 +1,5 @@
-package io.regent.broker.replica.fetcher;
+package io.regent.broker.client;
 
-import io.regent.broker.replica.PeerSockets;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ManualMetadataUpdater;
@@ -16,11 +15,11 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
 /** Creates Kafka's network client for connections to other brokers. */
-public final class PeerClients {
+public final class NetworkClients {
     private static final int CONNECTIONS_NEVER_IDLE = -1;
     private static final int ONE_IN_FLIGHT = 1;
 
-    private PeerClients() {}
+    private NetworkClients() {}
 
     /**
      * A client with one request in flight to each broker.
@@ -31,7 +30,7 @@ public final class PeerClients {
      */
     public static NetworkClient create(
             String name, ListenerName listener, int timeoutMs, long reconnectBackoffMs, Time time, Metrics metrics) {
-        return create(name, listener, timeoutMs, reconnectBackoffMs, PeerSockets.within(timeoutMs), time, metrics);
+        return create(name, listener, timeoutMs, reconnectBackoffMs, SocketSettings.within(timeoutMs), time, metrics);
     }
 
     static NetworkClient create(
@@ -39,7 +38,7 @@ public final class PeerClients {
             ListenerName listener,
             int timeoutMs,
             long reconnectBackoffMs,
-            PeerSockets sockets,
+            SocketSettings sockets,
             Time time,
             Metrics metrics) {
         LogContext logContext = new LogContext("[" + name + "] ");

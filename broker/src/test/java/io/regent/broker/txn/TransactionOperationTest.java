@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The rules for one transactional id, as a table of states and requests. */
-class TransactionRequestTest {
+class TransactionOperationTest {
     private static final long NOW_MS = 10_000;
     private static final int TIMEOUT_MS = 500;
     private static final ProducerIdAndEpoch PRODUCER = new ProducerIdAndEpoch(7, (short) 3);
@@ -35,13 +35,13 @@ class TransactionRequestTest {
         Optional<TransactionMetadata> known = Optional.of(in(state));
 
         assertThat(decide(init(Optional.empty()), known)).isEqualTo(init);
-        assertThat(decide(new TransactionRequest.AddPartitions(PRODUCER, Set.of(KNOWN)), known))
+        assertThat(decide(new TransactionOperation.AddPartitions(PRODUCER, Set.of(KNOWN)), known))
                 .isEqualTo(add);
-        assertThat(decide(new TransactionRequest.EndTransaction(PRODUCER, true), known))
+        assertThat(decide(new TransactionOperation.EndTransaction(PRODUCER, true), known))
                 .isEqualTo(commit);
-        assertThat(decide(new TransactionRequest.EndTransaction(PRODUCER, false), known))
+        assertThat(decide(new TransactionOperation.EndTransaction(PRODUCER, false), known))
                 .isEqualTo(abort);
-        assertThat(TransactionRequest.verify(PRODUCER, KNOWN, known)).isEqualTo(verify);
+        assertThat(TransactionOperation.verify(PRODUCER, KNOWN, known)).isEqualTo(verify);
     }
 
     @ParameterizedTest
@@ -52,22 +52,22 @@ class TransactionRequestTest {
         ProducerIdAndEpoch stranger = new ProducerIdAndEpoch(8, (short) 3);
 
         for (boolean commit : new boolean[] {true, false}) {
-            assertThat(decide(new TransactionRequest.EndTransaction(fenced, commit), known))
+            assertThat(decide(new TransactionOperation.EndTransaction(fenced, commit), known))
                     .isEqualTo("PRODUCER_FENCED");
-            assertThat(decide(new TransactionRequest.EndTransaction(stranger, commit), known))
+            assertThat(decide(new TransactionOperation.EndTransaction(stranger, commit), known))
                     .isEqualTo("INVALID_PRODUCER_ID_MAPPING");
         }
-        assertThat(decide(new TransactionRequest.AddPartitions(fenced, Set.of(OTHER)), known))
+        assertThat(decide(new TransactionOperation.AddPartitions(fenced, Set.of(OTHER)), known))
                 .isEqualTo("PRODUCER_FENCED");
         // Otherwise a request that was long on its way would abort the transaction of a successor.
         assertThat(decide(init(Optional.of(fenced)), known)).isEqualTo("PRODUCER_FENCED");
-        assertThat(TransactionRequest.verify(fenced, KNOWN, known)).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(TransactionOperation.verify(fenced, KNOWN, known)).isEqualTo(Errors.PRODUCER_FENCED);
     }
 
     @Test
     void anUnknownIdGetsANewProducerId() {
         assertThat(decide(init(Optional.empty()), Optional.empty())).isEqualTo("EMPTY epoch 0");
-        assertThat(decide(new TransactionRequest.EndTransaction(PRODUCER, true), Optional.empty()))
+        assertThat(decide(new TransactionOperation.EndTransaction(PRODUCER, true), Optional.empty()))
                 .isEqualTo("INVALID_PRODUCER_ID_MAPPING");
     }
 
@@ -86,7 +86,7 @@ class TransactionRequestTest {
 
     @Test
     void afterTheLastEpochComesAnotherProducerId() {
-        ProducerIdAndEpoch last = new ProducerIdAndEpoch(7, TransactionRequest.InitProducerId.LAST_EPOCH);
+        ProducerIdAndEpoch last = new ProducerIdAndEpoch(7, TransactionOperation.InitProducerId.LAST_EPOCH);
         TransactionMetadata exhausted = TransactionMetadata.initialized(last, ProducerIdAndEpoch.NONE, 1, NOW_MS);
 
         assertThat(written(init(Optional.empty()), Optional.of(exhausted)).producer())
@@ -117,9 +117,9 @@ class TransactionRequestTest {
     @ParameterizedTest
     @EnumSource
     void aTimeoutOrAnExpiryAppliesOnlyToTheStateThatWasFound(TransactionState state) {
-        assertThat(decide(new TransactionRequest.AbortOverdue(in(TransactionState.ONGOING)), Optional.of(in(state))))
+        assertThat(decide(new TransactionOperation.AbortOverdue(in(TransactionState.ONGOING)), Optional.of(in(state))))
                 .isEqualTo(state == TransactionState.ONGOING ? "PREPARE_ABORT epoch 4" : "NONE");
-        assertThat(decide(new TransactionRequest.Expire(in(TransactionState.EMPTY)), Optional.of(in(state))))
+        assertThat(decide(new TransactionOperation.Expire(in(TransactionState.EMPTY)), Optional.of(in(state))))
                 .isEqualTo(state == TransactionState.EMPTY ? "deleted" : "NONE");
     }
 
@@ -133,8 +133,8 @@ class TransactionRequestTest {
         assertThat(StateRecords.value(record.value(), record.headers())).isEqualTo(written);
     }
 
-    private static TransactionRequest init(Optional<ProducerIdAndEpoch> expected) {
-        return new TransactionRequest.InitProducerId(TIMEOUT_MS, expected, OptionalLong.of(99));
+    private static TransactionOperation init(Optional<ProducerIdAndEpoch> expected) {
+        return new TransactionOperation.InitProducerId(TIMEOUT_MS, expected, OptionalLong.of(99));
     }
 
     private static TransactionMetadata in(TransactionState state) {
@@ -151,23 +151,25 @@ class TransactionRequestTest {
         };
     }
 
-    private static TransactionMetadata written(TransactionRequest request, Optional<TransactionMetadata> known) {
-        return ((Decision.Write) request.decide(known, NOW_MS)).next().orElseThrow();
+    private static TransactionMetadata written(TransactionOperation request, Optional<TransactionMetadata> known) {
+        return ((TransactionDecision.Write) request.decide(known, NOW_MS))
+                .next()
+                .orElseThrow();
     }
 
-    private static String decide(TransactionRequest request, Optional<TransactionMetadata> known) {
+    private static String decide(TransactionOperation request, Optional<TransactionMetadata> known) {
         return describe(request.decide(known, NOW_MS));
     }
 
-    private static String describe(Decision decision) {
+    private static String describe(TransactionDecision decision) {
         return switch (decision) {
-            case Decision.Answer answer -> answer.error().name();
-            case Decision.Write write ->
+            case TransactionDecision.Answer answer -> answer.error().name();
+            case TransactionDecision.Write write ->
                 write.next()
                         .map(next -> next.state() + " epoch " + next.producer().epoch)
                         .orElse("deleted");
-            case Decision.AbortFirst first -> "abort first";
-            case Decision.NeedProducerId need -> "needs a producer id";
+            case TransactionDecision.AbortFirst first -> "abort first";
+            case TransactionDecision.NeedProducerId need -> "needs a producer id";
         };
     }
 }

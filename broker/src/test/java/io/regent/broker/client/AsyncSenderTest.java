@@ -1,9 +1,10 @@
-package io.regent.broker.txn;
+package io.regent.broker.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.replica.control.TestBroker;
+import io.regent.broker.txn.FakePeer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Requests to other brokers over real sockets. */
-class BrokerLinkTest {
+class AsyncSenderTest {
     /** Longer than the test waits for anything. */
     private static final int TIMEOUT_MS = 300_000;
 
@@ -25,7 +26,7 @@ class BrokerLinkTest {
     private final FakePeer peer = new FakePeer(2);
 
     @AutoClose
-    private final BrokerLink link = new BrokerLink("test", TestBroker.LISTENER, TIMEOUT_MS);
+    private final AsyncSender link = new AsyncSender("test", TestBroker.LISTENER, TIMEOUT_MS);
 
     @Test
     void aHostNameThatIsSlowToResolveDelaysNoOtherBroker() {

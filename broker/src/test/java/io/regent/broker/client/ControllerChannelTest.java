@@ -1,4 +1,4 @@
-package io.regent.broker.replica.control;
+package io.regent.broker.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +12,7 @@ import io.regent.broker.network.TestServer;
 import io.regent.broker.replica.AlterPartitionChannel.Confirmed;
 import io.regent.broker.replica.AlterPartitionChannel.Member;
 import io.regent.broker.replica.AlterPartitionChannel.Proposal;
+import io.regent.broker.replica.control.AlterPartitionSender;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,10 +11,10 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
  * What a client, or the coordinator itself, wants of one transactional id, with the rules for it. Pure: the time comes
  * as an argument.
  */
-sealed interface TransactionRequest {
+sealed interface TransactionOperation {
 
     /** @param known what is replicated of the id; empty if the coordinator does not know it */
-    Decision decide(Optional<TransactionMetadata> known, long nowMs);
+    TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs);
 
     /** Why it is refused already while something else is being written for the id. */
     default Optional<Errors> refusal(Optional<TransactionMetadata> known) {
@@ -47,12 +47,12 @@ sealed interface TransactionRequest {
      * @param newId a producer id that nobody has, if one was needed
      */
     record InitProducerId(int timeoutMs, Optional<ProducerIdAndEpoch> expected, OptionalLong newId)
-            implements TransactionRequest {
+            implements TransactionOperation {
         /** The epoch after it is left for the abort of the last transaction. */
         static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 
         @Override
-        public Decision decide(Optional<TransactionMetadata> known, long nowMs) {
+        public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             if (known.isEmpty()) {
                 return withNewId(ProducerIdAndEpoch.NONE, nowMs);
             }
@@ -60,77 +60,78 @@ sealed interface TransactionRequest {
             boolean repeats = expected.filter(producer -> producer.isValid() && producer.equals(now.previous()))
                     .isPresent();
             if (expected.isPresent() && !repeats && !expected.get().equals(now.producer())) {
-                return new Decision.Answer(Errors.PRODUCER_FENCED);
+                return new TransactionDecision.Answer(Errors.PRODUCER_FENCED);
             }
             return switch (now.state()) {
-                case PREPARE_COMMIT, PREPARE_ABORT -> new Decision.Answer(Errors.CONCURRENT_TRANSACTIONS);
-                case ONGOING -> new Decision.AbortFirst(now.fenced(nowMs));
+                case PREPARE_COMMIT, PREPARE_ABORT -> new TransactionDecision.Answer(Errors.CONCURRENT_TRANSACTIONS);
+                case ONGOING -> new TransactionDecision.AbortFirst(now.fenced(nowMs));
                 case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT ->
                     repeats ? write(now.producer(), now.previous(), nowMs) : next(now.producer(), nowMs);
             };
         }
 
-        private Decision next(ProducerIdAndEpoch before, long nowMs) {
+        private TransactionDecision next(ProducerIdAndEpoch before, long nowMs) {
             ProducerIdAndEpoch previous = expected.isPresent() ? before : ProducerIdAndEpoch.NONE;
             return before.epoch >= LAST_EPOCH
                     ? withNewId(previous, nowMs)
                     : write(new ProducerIdAndEpoch(before.producerId, (short) (before.epoch + 1)), previous, nowMs);
         }
 
-        private Decision withNewId(ProducerIdAndEpoch previous, long nowMs) {
+        private TransactionDecision withNewId(ProducerIdAndEpoch previous, long nowMs) {
             return newId.isPresent()
                     ? write(new ProducerIdAndEpoch(newId.getAsLong(), (short) 0), previous, nowMs)
-                    : new Decision.NeedProducerId(id -> new InitProducerId(timeoutMs, expected, OptionalLong.of(id)));
+                    : new TransactionDecision.NeedProducerId(
+                            id -> new InitProducerId(timeoutMs, expected, OptionalLong.of(id)));
         }
 
-        private Decision write(ProducerIdAndEpoch producer, ProducerIdAndEpoch previous, long nowMs) {
-            return new Decision.Write(
+        private TransactionDecision write(ProducerIdAndEpoch producer, ProducerIdAndEpoch previous, long nowMs) {
+            return new TransactionDecision.Write(
                     Optional.of(TransactionMetadata.initialized(producer, previous, timeoutMs, nowMs)));
         }
     }
 
     /** Adds partitions to the transaction, and begins one if none is open. */
-    record AddPartitions(ProducerIdAndEpoch producer, Set<TopicPartition> partitions) implements TransactionRequest {
+    record AddPartitions(ProducerIdAndEpoch producer, Set<TopicPartition> partitions) implements TransactionOperation {
         @Override
         public Optional<Errors> refusal(Optional<TransactionMetadata> known) {
             return refusalOf(producer, known);
         }
 
         @Override
-        public Decision decide(Optional<TransactionMetadata> known, long nowMs) {
+        public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             Optional<Errors> refusal = refusal(known);
             if (refusal.isPresent()) {
-                return new Decision.Answer(refusal.get());
+                return new TransactionDecision.Answer(refusal.get());
             }
             TransactionMetadata now = known.orElseThrow();
             if (now.state().isPrepared()) {
-                return new Decision.Answer(Errors.CONCURRENT_TRANSACTIONS);
+                return new TransactionDecision.Answer(Errors.CONCURRENT_TRANSACTIONS);
             }
             boolean hasAll =
                     now.state() == TransactionState.ONGOING && now.partitions().containsAll(partitions);
             return hasAll
-                    ? new Decision.Answer(Errors.NONE)
-                    : new Decision.Write(Optional.of(now.with(partitions, nowMs)));
+                    ? new TransactionDecision.Answer(Errors.NONE)
+                    : new TransactionDecision.Write(Optional.of(now.with(partitions, nowMs)));
         }
     }
 
     /** Commits or aborts. It has succeeded when the outcome is replicated; the markers come after that. */
-    record EndTransaction(ProducerIdAndEpoch producer, boolean commit) implements TransactionRequest {
+    record EndTransaction(ProducerIdAndEpoch producer, boolean commit) implements TransactionOperation {
         @Override
         public Optional<Errors> refusal(Optional<TransactionMetadata> known) {
             return refusalOf(producer, known);
         }
 
         @Override
-        public Decision decide(Optional<TransactionMetadata> known, long nowMs) {
+        public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             Optional<Errors> refusal = refusal(known);
             if (refusal.isPresent()) {
-                return new Decision.Answer(refusal.get());
+                return new TransactionDecision.Answer(refusal.get());
             }
             TransactionMetadata now = known.orElseThrow();
             return switch (now.state()) {
-                case ONGOING -> new Decision.Write(Optional.of(now.prepared(commit, nowMs)));
-                case EMPTY -> new Decision.Answer(Errors.INVALID_TXN_STATE);
+                case ONGOING -> new TransactionDecision.Write(Optional.of(now.prepared(commit, nowMs)));
+                case EMPTY -> new TransactionDecision.Answer(Errors.INVALID_TXN_STATE);
                 case PREPARE_COMMIT -> ended(commit, Errors.CONCURRENT_TRANSACTIONS);
                 case PREPARE_ABORT -> ended(!commit, Errors.CONCURRENT_TRANSACTIONS);
                 case COMPLETE_COMMIT -> ended(commit, Errors.NONE);
@@ -139,8 +140,8 @@ sealed interface TransactionRequest {
         }
 
         /** The request may be a retry, whose first answer was lost. */
-        private static Decision ended(boolean asRequested, Errors then) {
-            return new Decision.Answer(asRequested ? then : Errors.INVALID_TXN_STATE);
+        private static TransactionDecision ended(boolean asRequested, Errors then) {
+            return new TransactionDecision.Answer(asRequested ? then : Errors.INVALID_TXN_STATE);
         }
     }
 
@@ -149,12 +150,12 @@ sealed interface TransactionRequest {
      *
      * @param overdue the state in which it was found so: a write that was under way may have ended it since
      */
-    record AbortOverdue(TransactionMetadata overdue) implements TransactionRequest {
+    record AbortOverdue(TransactionMetadata overdue) implements TransactionOperation {
         @Override
-        public Decision decide(Optional<TransactionMetadata> known, long nowMs) {
+        public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             return known.filter(overdue::equals)
-                    .<Decision>map(now -> new Decision.Write(Optional.of(now.fenced(nowMs))))
-                    .orElseGet(() -> new Decision.Answer(Errors.NONE));
+                    .<TransactionDecision>map(now -> new TransactionDecision.Write(Optional.of(now.fenced(nowMs))))
+                    .orElseGet(() -> new TransactionDecision.Answer(Errors.NONE));
         }
     }
 
@@ -163,12 +164,12 @@ sealed interface TransactionRequest {
      *
      * @param prepared the outcome that was sent: when this comes again, the next transaction may have ended
      */
-    record Complete(TransactionMetadata prepared) implements TransactionRequest {
+    record Complete(TransactionMetadata prepared) implements TransactionOperation {
         @Override
-        public Decision decide(Optional<TransactionMetadata> known, long nowMs) {
+        public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             return known.filter(prepared::equals)
-                    .<Decision>map(now -> new Decision.Write(Optional.of(now.completed(nowMs))))
-                    .orElseGet(() -> new Decision.Answer(Errors.NONE));
+                    .<TransactionDecision>map(now -> new TransactionDecision.Write(Optional.of(now.completed(nowMs))))
+                    .orElseGet(() -> new TransactionDecision.Answer(Errors.NONE));
         }
     }
 
@@ -177,12 +178,12 @@ sealed interface TransactionRequest {
      *
      * @param unused the state in which it was found so: a write that was under way may have changed it since
      */
-    record Expire(TransactionMetadata unused) implements TransactionRequest {
+    record Expire(TransactionMetadata unused) implements TransactionOperation {
         @Override
-        public Decision decide(Optional<TransactionMetadata> known, long nowMs) {
+        public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             return known.filter(unused::equals).isPresent()
-                    ? new Decision.Write(Optional.empty())
-                    : new Decision.Answer(Errors.NONE);
+                    ? new TransactionDecision.Write(Optional.empty())
+                    : new TransactionDecision.Answer(Errors.NONE);
         }
     }
 }

@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
 /** A request until it is answered. It may be tried several times. Confined to the coordinator's thread. */
-final class Attempt {
+final class PendingOperation {
     /** @param producer who has the transactional id now, if there was no error */
     record Outcome(Errors error, ProducerIdAndEpoch producer) {
         static Outcome refused(Errors error) {
@@ -15,12 +15,12 @@ final class Attempt {
 
     private final String id;
     private final Consumer<Outcome> reply;
-    private TransactionRequest request;
+    private TransactionOperation request;
     private boolean answered;
     private boolean waited;
     private boolean written;
 
-    Attempt(String id, TransactionRequest request, Consumer<Outcome> reply) {
+    PendingOperation(String id, TransactionOperation request, Consumer<Outcome> reply) {
         this.id = id;
         this.request = request;
         this.reply = reply;
@@ -30,11 +30,11 @@ final class Attempt {
         return id;
     }
 
-    TransactionRequest request() {
+    TransactionOperation request() {
         return request;
     }
 
-    void changeTo(TransactionRequest next) {
+    void changeTo(TransactionOperation next) {
         request = next;
     }
 

@@ -9,7 +9,7 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 /**
  * Access to the partitions of {@code __consumer_offsets} that this broker leads. Any thread may call it.
  */
-public interface GroupPartitions {
+public interface OffsetsTopic {
     /**
      * Appends as the leader and returns at once, without waiting for followers.
      *

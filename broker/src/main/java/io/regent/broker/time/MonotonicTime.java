@@ -1,4 +1,4 @@
-package io.regent.broker.replica;
+package io.regent.broker.time;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -28,7 +28,7 @@ public final class MonotonicTime implements Time {
     }
 
     /** For comparisons with stored timestamps. */
-    long wallClockMs() {
+    public long wallClockMs() {
         return source.milliseconds();
     }
 

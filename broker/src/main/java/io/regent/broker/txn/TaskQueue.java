@@ -8,7 +8,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /** What the coordinator's thread does later: at a time, or when a future is done. Confined to that thread. */
-final class Turns {
+final class TaskQueue {
     private record Task(long atMs, long order, Runnable work) implements Comparable<Task> {
         @Override
         public int compareTo(Task other) {
@@ -25,7 +25,7 @@ final class Turns {
      * @param nowMs a clock that does not jump
      * @param thread runs a task in the coordinator's thread
      */
-    Turns(LongSupplier nowMs, Executor thread) {
+    TaskQueue(LongSupplier nowMs, Executor thread) {
         this.nowMs = nowMs;
         this.thread = thread;
     }

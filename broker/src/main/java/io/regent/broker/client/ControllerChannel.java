@@ -1,8 +1,7 @@
-package io.regent.broker.replica.control;
+package io.regent.broker.client;
 
-import io.regent.broker.replica.MonotonicTime;
-import io.regent.broker.replica.fetcher.BlockingSender;
-import io.regent.broker.replica.fetcher.WakeUp;
+import io.regent.broker.time.MonotonicTime;
+import io.regent.broker.time.WakeUp;
 import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.util.Optional;

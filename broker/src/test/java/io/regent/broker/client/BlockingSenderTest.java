@@ -1,9 +1,9 @@
-package io.regent.broker.replica.fetcher;
+package io.regent.broker.client;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.broker.replica.fetcher.BlockingSender.AbandonedException;
-import io.regent.broker.replica.fetcher.BlockingSender.Interruption;
+import io.regent.broker.client.BlockingSender.AbandonedException;
+import io.regent.broker.client.BlockingSender.Interruption;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

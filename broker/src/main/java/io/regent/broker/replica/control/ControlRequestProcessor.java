@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
  * be current. Requests and failures of log directories are handled one at a time. It returns an error for each
  * partition, and never throws for one of them.
  */
-final class ControllerOrders {
+final class ControlRequestProcessor {
     /** Leader epochs in StopReplica that stand for "it is being deleted" and "the request's version has none". */
     private static final int EPOCH_DURING_DELETE = -2;
 
@@ -49,7 +49,7 @@ final class ControllerOrders {
     private final LeadershipListeners listeners;
     private boolean shuttingDown;
 
-    ControllerOrders(
+    ControlRequestProcessor(
             PartitionContext context,
             PartitionRegistry partitions,
             HighWatermarkCheckpoints watermarks,

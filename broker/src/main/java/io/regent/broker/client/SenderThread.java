@@ -1,7 +1,6 @@
-package io.regent.broker.txn;
+package io.regent.broker.client;
 
-import io.regent.broker.replica.MonotonicTime;
-import io.regent.broker.replica.fetcher.PeerClients;
+import io.regent.broker.time.MonotonicTime;
 import io.regent.controller.threads.EssentialThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of a {@link BrokerLink} to one broker, and the thread that sends its requests one at a time.
+ * The connection of a {@link AsyncSender} to one broker, and the thread that sends its requests one at a time.
  *
  * <p>Any thread may send, until {@link #stop} is called.
  */
-final class LinkConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(LinkConnection.class);
+final class SenderThread {
+    private static final Logger LOG = LoggerFactory.getLogger(SenderThread.class);
     private static final Time TIME = new MonotonicTime(Time.SYSTEM);
     private static final long RECONNECT_BACKOFF_MS = 50;
 
@@ -44,20 +43,20 @@ final class LinkConnection {
 
     private volatile boolean stopped;
 
-    private LinkConnection(String name, int broker, ListenerName listener, int timeoutMs) {
+    private SenderThread(String name, int broker, ListenerName listener, int timeoutMs) {
         this.timeoutMs = timeoutMs;
-        this.client = PeerClients.create(name, listener, timeoutMs, RECONNECT_BACKOFF_MS, TIME, metrics);
+        this.client = NetworkClients.create(name, listener, timeoutMs, RECONNECT_BACKOFF_MS, TIME, metrics);
         this.thread = Thread.ofPlatform().daemon().name(name + "-to-" + broker).unstarted(this::run);
     }
 
-    static LinkConnection start(String name, int broker, ListenerName listener, int timeoutMs) {
-        LinkConnection connection = new LinkConnection(name, broker, listener, timeoutMs);
+    static SenderThread start(String name, int broker, ListenerName listener, int timeoutMs) {
+        SenderThread connection = new SenderThread(name, broker, listener, timeoutMs);
         EssentialThreads.current().watch(connection.thread, () -> !connection.stopped);
         connection.thread.start();
         return connection;
     }
 
-    /** As {@link BrokerLink#send}. */
+    /** As {@link AsyncSender#send}. */
     CompletableFuture<AbstractResponse> send(Node to, AbstractRequest.Builder<? extends AbstractRequest> request) {
         CompletableFuture<AbstractResponse> response = new CompletableFuture<>();
         var unused = response.whenComplete((body, failure) -> {

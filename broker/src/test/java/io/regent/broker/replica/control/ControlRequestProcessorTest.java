@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ControllerOrdersTest {
+class ControlRequestProcessorTest {
     @TempDir
     Path dir;
 

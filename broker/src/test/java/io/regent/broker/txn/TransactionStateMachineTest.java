@@ -19,15 +19,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the coordinator reads, writes and answers. What it decides is in {@link TransactionRequestTest}. */
-class CoordinatorTest {
+/** When the coordinator reads, writes and answers. What it decides is in {@link TransactionOperationTest}. */
+class TransactionStateMachineTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
     private final CoordinatorFixture coordinator = CoordinatorFixture.serving();
 
     @Test
     void aRequestIsAnsweredWhenItsRecordIsReplicated() {
-        CompletableFuture<Attempt.Outcome> answer = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> answer = coordinator.init("transfer");
 
         assertThat(answer).isNotDone();
         assertThat(coordinator.find("transfer").metadata()).isEmpty();
@@ -77,8 +77,8 @@ class CoordinatorTest {
 
     @Test
     void whoeverWaitsIsSentToTheNextCoordinator() {
-        CompletableFuture<Attempt.Outcome> written = coordinator.init("transfer");
-        CompletableFuture<Attempt.Outcome> waiting = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> written = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> waiting = coordinator.init("transfer");
 
         coordinator.resign(2);
 
@@ -132,11 +132,11 @@ class CoordinatorTest {
 
     @Test
     void aWriteThatTakesTooLongIsAnsweredAndKeepsItsIdBusy() {
-        CompletableFuture<Attempt.Outcome> slow = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> slow = coordinator.init("transfer");
         coordinator.pass(CoordinatorFixture.WRITE_TIMEOUT_MS);
         assertThat(errorOf(slow)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
 
-        CompletableFuture<Attempt.Outcome> next = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> next = coordinator.init("transfer");
         assertThat(coordinator.batches)
                 .as("nothing is decided on grounds of what may be lost")
                 .hasSize(1);
@@ -150,13 +150,13 @@ class CoordinatorTest {
     void theNextTransactionWaitsForTheEndOfTheLastOne() {
         coordinator.leaders.put(ORDERS, 2);
         ProducerIdAndEpoch producer = coordinator.begin("transfer", ORDERS);
-        coordinator.serve("transfer", new TransactionRequest.EndTransaction(producer, true));
-        TransactionRequest next = new TransactionRequest.AddPartitions(producer, Set.of(ORDERS));
-        CompletableFuture<Attempt.Outcome> patient = coordinator.request("transfer", next);
+        coordinator.serve("transfer", new TransactionOperation.EndTransaction(producer, true));
+        TransactionOperation next = new TransactionOperation.AddPartitions(producer, Set.of(ORDERS));
+        CompletableFuture<PendingOperation.Outcome> patient = coordinator.request("transfer", next);
         coordinator.pass(CoordinatorFixture.PATIENCE_MS);
         assertThat(errorOf(patient)).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
 
-        CompletableFuture<Attempt.Outcome> begun = coordinator.request("transfer", next);
+        CompletableFuture<PendingOperation.Outcome> begun = coordinator.request("transfer", next);
         assertThat(begun).isNotDone();
         coordinator.answerMarkers(Errors.NONE);
         coordinator.replicate();
@@ -169,7 +169,7 @@ class CoordinatorTest {
     void aRequestThatHasWaitedIsNotRefusedWhileItIsWritten() {
         coordinator.leaders.put(ORDERS, 2);
         coordinator.begin("transfer", ORDERS);
-        CompletableFuture<Attempt.Outcome> successor = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> successor = coordinator.init("transfer");
         coordinator.replicate();
         coordinator.answerMarkers(Errors.NONE);
         coordinator.replicate();
@@ -248,8 +248,8 @@ class CoordinatorTest {
     void aCoordinatorWhoseReplicaHasFollowedNeitherReadsNorWritesItsOldState(boolean leadsAgain) {
         ProducerIdAndEpoch producer = coordinator.begin("transfer", ORDERS);
         coordinator.batches.clear();
-        CompletableFuture<Attempt.Outcome> decided =
-                coordinator.receive("transfer", new TransactionRequest.EndTransaction(producer, true));
+        CompletableFuture<PendingOperation.Outcome> decided =
+                coordinator.receive("transfer", new TransactionOperation.EndTransaction(producer, true));
 
         coordinator.replicaChanges(leadsAgain ? OptionalInt.of(3) : OptionalInt.empty());
 
@@ -268,7 +268,7 @@ class CoordinatorTest {
     })
     void theRoleMayChangeWhileABlockOfProducerIdsIsReserved(String role, Errors expected) {
         coordinator.producerIdBlock = new CompletableFuture<>();
-        CompletableFuture<Attempt.Outcome> initialized = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> initialized = coordinator.init("transfer");
         if (!role.equals("STAYS")) {
             coordinator.resign(2);
         }
@@ -292,7 +292,7 @@ class CoordinatorTest {
     void aProducerRetriesWhenNoBlockOfProducerIdsCouldBeReserved(Errors ofController) {
         CompletableFuture<ProducerIds.Block> block = new CompletableFuture<>();
         coordinator.producerIdBlock = new ProducerIds(() -> block).next().thenAccept(id -> {});
-        CompletableFuture<Attempt.Outcome> initialized = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> initialized = coordinator.init("transfer");
 
         block.completeExceptionally(ofController.exception());
         coordinator.pass(0);
@@ -302,7 +302,7 @@ class CoordinatorTest {
 
     @Test
     void theNextCoordinatorFencesAProducerThatAnotherOneHasReplaced() {
-        CompletableFuture<Attempt.Outcome> first = coordinator.init("transfer");
+        CompletableFuture<PendingOperation.Outcome> first = coordinator.init("transfer");
         coordinator.replicate();
         var unused = coordinator.init("transfer");
         coordinator.replicate();
@@ -310,13 +310,13 @@ class CoordinatorTest {
         coordinator.elect(3);
         coordinator.finishLoad();
 
-        TransactionRequest late = new TransactionRequest.InitProducerId(
+        TransactionOperation late = new TransactionOperation.InitProducerId(
                 1, Optional.of(first.join().producer()), OptionalLong.empty());
 
         assertThat(coordinator.serve("transfer", late).error()).isEqualTo(Errors.PRODUCER_FENCED);
     }
 
-    private static Errors errorOf(CompletableFuture<Attempt.Outcome> answer) {
+    private static Errors errorOf(CompletableFuture<PendingOperation.Outcome> answer) {
         assertThat(answer).isDone();
         return answer.join().error();
     }

@@ -15,11 +15,11 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  *
  * <p>Any thread may call it.
  */
-public final class ReplicaGroupPartitions implements GroupPartitions {
+public final class ReplicaOffsetsTopic implements OffsetsTopic {
     private final PartitionRegistry partitions;
     private final Appends appends;
 
-    public ReplicaGroupPartitions(PartitionRegistry partitions, Appends appends) {
+    public ReplicaOffsetsTopic(PartitionRegistry partitions, Appends appends) {
         this.partitions = partitions;
         this.appends = appends;
     }

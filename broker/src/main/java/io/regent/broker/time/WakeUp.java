@@ -1,4 +1,4 @@
-package io.regent.broker.replica.fetcher;
+package io.regent.broker.time;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +23,7 @@ public final class WakeUp {
     }
 
     /** The pausing thread: drops the signals so far. */
-    void clear() {
+    public void clear() {
         signals.drainPermits();
     }
 }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 
 /** Sends markers to the leaders of partitions. */
 @FunctionalInterface
-interface MarkerLink {
+interface MarkerSender {
     /**
      * Sends WriteTxnMarkers. Cancelling the returned future withdraws the request, unless the broker is handling it already.
      *

@@ -1,5 +1,6 @@
 package io.regent.broker.txn;
 
+import io.regent.broker.client.AsyncSender;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -33,8 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any thread may ask; the one that receives the other broker's response answers.
  */
-final class VerificationLink {
-    private static final Logger LOG = LoggerFactory.getLogger(VerificationLink.class);
+final class RemoteVerifier {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteVerifier.class);
 
     /**
      * Per coordinator. A client's connection has one verification at a time, so only a coordinator that hangs while
@@ -60,7 +61,7 @@ final class VerificationLink {
         CompletableFuture<AbstractResponse> response = CompletableFuture.completedFuture(null);
     }
 
-    /** Sends a request to another broker, as {@link BrokerLink#send}. */
+    /** Sends a request to another broker, as {@link AsyncSender#send}. */
     @FunctionalInterface
     interface Sender {
         CompletableFuture<AbstractResponse> send(Node to, AddPartitionsToTxnRequest.Builder request);
@@ -70,7 +71,7 @@ final class VerificationLink {
     /** By coordinator, while it has a request in flight. */
     private final Map<Node, Backlog> backlogs = new HashMap<>();
 
-    VerificationLink(Sender link) {
+    RemoteVerifier(Sender link) {
         this.link = link;
     }
 

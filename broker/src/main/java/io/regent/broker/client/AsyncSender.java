@@ -1,6 +1,6 @@
-package io.regent.broker.txn;
+package io.regent.broker.client;
 
-import io.regent.broker.replica.MonotonicTime;
+import io.regent.broker.time.MonotonicTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,26 +16,26 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
 
 /**
- * Sends requests to other brokers. Each broker has a {@link LinkConnection} with a thread of its own from its first
+ * Sends requests to other brokers. Each broker has a {@link SenderThread} with a thread of its own from its first
  * request on, since connecting resolves a host name, which blocks.
  *
  * <p>Any thread may send. Futures complete on a connection's thread, which must not be blocked. Nothing is sent twice.
  */
-final class BrokerLink implements AutoCloseable {
+public final class AsyncSender implements AutoCloseable {
     /** For all connections together. */
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final String name;
     private final ListenerName listener;
     private final int timeoutMs;
-    private final Map<Integer, LinkConnection> connections = new HashMap<>();
+    private final Map<Integer, SenderThread> connections = new HashMap<>();
     private boolean closed;
 
     /**
      * @param name of the client in the other brokers' logs, and the start of the threads' names
      * @param timeoutMs for connecting and for each response
      */
-    BrokerLink(String name, ListenerName listener, int timeoutMs) {
+    public AsyncSender(String name, ListenerName listener, int timeoutMs) {
         this.name = name;
         this.listener = listener;
         this.timeoutMs = timeoutMs;
@@ -48,14 +48,14 @@ final class BrokerLink implements AutoCloseable {
      *     breaks, and with {@link org.apache.kafka.common.errors.UnsupportedVersionException} when the other broker does
      *     not know the request
      */
-    synchronized CompletableFuture<AbstractResponse> send(
+    public synchronized CompletableFuture<AbstractResponse> send(
             Node to, AbstractRequest.Builder<? extends AbstractRequest> request) {
         if (closed) {
-            return CompletableFuture.failedFuture(LinkConnection.shuttingDown());
+            return CompletableFuture.failedFuture(SenderThread.shuttingDown());
         }
         try {
             return connections
-                    .computeIfAbsent(to.id(), id -> LinkConnection.start(name, id, listener, timeoutMs))
+                    .computeIfAbsent(to.id(), id -> SenderThread.start(name, id, listener, timeoutMs))
                     .send(to, request);
         } catch (KafkaException e) {
             return CompletableFuture.failedFuture(new IOException("Cannot create a client for " + to, e));
@@ -64,14 +64,14 @@ final class BrokerLink implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        List<LinkConnection> all;
+        List<SenderThread> all;
         synchronized (this) {
             closed = true;
             all = List.copyOf(connections.values());
         }
-        all.forEach(LinkConnection::stop);
+        all.forEach(SenderThread::stop);
         Timer timer = new MonotonicTime(Time.SYSTEM).timer(CLOSE_TIMEOUT_MS);
-        for (LinkConnection connection : all) {
+        for (SenderThread connection : all) {
             timer.update();
             connection.awaitStopped(Duration.ofMillis(timer.remainingMs()));
         }

@@ -32,10 +32,8 @@ class ControllerBenchIT {
         assertThat(report).contains("Takeover by a standby", "ZooKeeper alone").doesNotContain("not understood");
         // 200 + 50 + 3 partitions: each sent by UpdateMetadata to the four remaining brokers, and by LeaderAndIsr to
         // its remaining replicas.
-        assertThat(report)
-                .containsPattern("Regent: all 1[67]\\d\\d states that brokers received are those in ZooKeeper");
-        assertThat(report)
-                .contains("A standby beside another such death: current again", "Takeover a second after such");
+        assertThat(report).containsPattern("Regent: all 1[67]\\d\\d states that brokers received match ZooKeeper");
+        assertThat(report).contains("Standby during another broker failure: caught up", "Takeover 1 s after");
         assertThat(Files.readString(json)).contains("\"standbyToldMs\"").doesNotContainPattern(NOT_MEASURED);
         assertThat(directory.resolve("files")).doesNotExist();
     }

@@ -3,7 +3,8 @@ package io.regent.lab;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.regent.lab.report.JsonText;
+import io.regent.lab.report.JsonRenderer;
+import io.regent.lab.report.Report;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Tables of the commands, options and JSON fields of commit 1b3762d, which {@code docs/reference/compatibility.md} promises to keep. If a
+ * Tables of the commands, options and JSON fields of the released commits, which {@code docs/reference/compatibility.md} promises to keep. If a
  * test fails, change the product, not the table.
  */
 public final class PromisedTable {
@@ -35,10 +36,10 @@ public final class PromisedTable {
                 .map(line -> line.substring(command.length() + 2));
     }
 
-    /** A line for each value in a JSON text: the path to it, and its type. */
-    public static Set<String> fieldsOf(JsonText json) throws IOException {
+    /** A line for each value in a report's JSON: the path to it, and its type. */
+    public static Set<String> fieldsOf(Report report) throws IOException {
         Set<String> fields = new TreeSet<>();
-        try (JsonParser parser = new JsonFactory().createParser(json.text())) {
+        try (JsonParser parser = new JsonFactory().createParser(JsonRenderer.text(report))) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token.isScalarValue()) {
                     String path = parser.getParsingContext().pathAsPointer().toString();

@@ -10,6 +10,10 @@ import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.HarnessWarmUp;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
+import io.regent.lab.report.JsonRenderer;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.ReportFiles;
+import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -152,9 +156,10 @@ public final class ControllerCommand implements Runnable {
         systems.forEach((name, launcher) ->
                 results.add(Trial.run(name, new BenchLauncher(launcher, settings), settings, out::println)));
         out.println();
-        new Report(results).lines().forEach(out::println);
+        Report report = BenchReport.of(settings, facts, results);
+        TextRenderer.lines(report).forEach(out::println);
         if (json != null) {
-            BenchJson.of(settings, facts, results).writeTo(json);
+            ReportFiles.write(json, JsonRenderer.text(report));
         }
         if (!results.stream().allMatch(result -> result.verification().passed())) {
             throw new CommandFailure("brokers received states that differ from ZooKeeper");

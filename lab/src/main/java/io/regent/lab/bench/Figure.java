@@ -1,31 +1,34 @@
 package io.regent.lab.bench;
 
+import io.regent.lab.report.Numbers;
+
 /** What is measured of a controller, in the order of the report. Times are in milliseconds, memory in MB of 1,048,576 bytes. */
 enum Figure {
     COLD_CONTROLLER("coldRulerMs", "Takeover from a cold start: all brokers know the controller", Unit.MS),
     COLD_ALL_SENT("coldToldMs", "  all brokers know every partition", Unit.MS),
     STANDBY_CONTROLLER("standbyRulerMs", "Takeover by a standby: all brokers know the controller", Unit.MS),
     STANDBY_ALL_SENT("standbyToldMs", "  all brokers know every partition", Unit.MS),
-    DEATH_LEADERS("deathLeadersMs", "Death of the broker that leads a third: new leaders know their role", Unit.MS),
+    DEATH_LEADERS(
+            "deathLeadersMs", "Failure of the leader of a third of the partitions: new leaders notified", Unit.MS),
     DEATH_ALL_SENT("deathToldMs", "  all brokers know the new leaders", Unit.MS),
-    RETURN_ALL_SENT("returnToldMs", "Its return: it knows every partition", Unit.MS),
-    CREATE_ANSWERED("createAnsweredMs", "Topic of many partitions: answered", Unit.MS),
+    RETURN_ALL_SENT("returnToldMs", "Restart of that broker: it knows every partition", Unit.MS),
+    CREATE_ANSWERED("createAnsweredMs", "Creating a large topic: response received", Unit.MS),
     CREATE_ALL_SENT("createToldMs", "  all brokers know it", Unit.MS),
     RESIDENT("residentMb", "Resident memory after a takeover", Unit.MB),
-    PEAK("peakMb", "  its peak since the node started", Unit.MB),
-    ALTER_PARTITION("alterPartitionMs", "One AlterPartition: answered", Unit.MS),
-    ALTER_PARTITION_BUSY("alterPartitionBusyMs", "  the controller's thread was busy", Unit.MS),
-    ONE_TOPIC("oneTopicMs", "One topic of one partition: all brokers know it", Unit.MS),
-    ONE_TOPIC_BUSY("oneTopicBusyMs", "  the controller's thread was busy", Unit.MS),
+    PEAK("peakMb", "  peak since the node started", Unit.MB),
+    ALTER_PARTITION("alterPartitionMs", "One AlterPartition: response received", Unit.MS),
+    ALTER_PARTITION_BUSY("alterPartitionBusyMs", "  controller thread busy", Unit.MS),
+    ONE_TOPIC("oneTopicMs", "Creating a one-partition topic: all brokers know it", Unit.MS),
+    ONE_TOPIC_BUSY("oneTopicBusyMs", "  controller thread busy", Unit.MS),
     EMPTY_BROKER("emptyBrokerMs", "Start of an empty broker: it knows every partition", Unit.MS),
-    EMPTY_BROKER_BUSY("emptyBrokerBusyMs", "  the controller's thread was busy", Unit.MS),
-    KEEP_UP_DEATH("keepUpDeathMs", "A standby beside another such death: current again", Unit.MS),
-    KEEP_UP_DEATH_READ("keepUpDeathReadCount", "  znodes that it read", Unit.COUNT),
-    KEEP_UP_RETURN("keepUpReturnMs", "A standby beside the return: current again", Unit.MS),
-    KEEP_UP_RETURN_READ("keepUpReturnReadCount", "  znodes that it read", Unit.COUNT),
-    KEEP_UP_CPU("keepUpCpuMs", "  its processor time for both", Unit.MS),
+    EMPTY_BROKER_BUSY("emptyBrokerBusyMs", "  controller thread busy", Unit.MS),
+    KEEP_UP_DEATH("keepUpDeathMs", "Standby during another broker failure: caught up", Unit.MS),
+    KEEP_UP_DEATH_READ("keepUpDeathReadCount", "  znodes read", Unit.COUNT),
+    KEEP_UP_RETURN("keepUpReturnMs", "Standby during that broker's restart: caught up", Unit.MS),
+    KEEP_UP_RETURN_READ("keepUpReturnReadCount", "  znodes read", Unit.COUNT),
+    KEEP_UP_CPU("keepUpCpuMs", "  CPU time for both", Unit.MS),
     KEEP_UP_CONTROLLER(
-            "keepUpRulerMs", "Takeover a second after such a death: all brokers know the controller", Unit.MS),
+            "keepUpRulerMs", "Takeover 1 s after a broker failure: all brokers know the controller", Unit.MS),
     KEEP_UP_TAKEOVER("keepUpTakeoverMs", "  all brokers know every partition", Unit.MS);
 
     /** What a figure's value counts. */
@@ -50,7 +53,7 @@ enum Figure {
         return compareTo(KEEP_UP_DEATH) >= 0;
     }
 
-    /** The field in the JSON file, which scripts read: it stays as it is. */
+    /** The key in the JSON file. Scripts depend on it. */
     String jsonName() {
         return jsonName;
     }
@@ -61,5 +64,13 @@ enum Figure {
 
     Unit unit() {
         return unit;
+    }
+
+    String format(double value) {
+        return switch (unit) {
+            case MS -> Numbers.precise(value);
+            case MB -> Numbers.mb(Math.round(value));
+            case COUNT -> Numbers.rounded(value);
+        };
     }
 }

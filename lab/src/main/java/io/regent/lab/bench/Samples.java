@@ -1,12 +1,12 @@
 package io.regent.lab.bench;
 
+import io.regent.lab.report.Numbers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 
 /**
@@ -15,8 +15,6 @@ import java.util.stream.Collectors;
  * <p>One thread.
  */
 final class Samples {
-    private static final double NANOS_PER_MS = 1e6;
-
     private final Map<Figure, List<Double>> values = new EnumMap<>(Figure.class);
 
     void add(Figure figure, double value) {
@@ -24,7 +22,7 @@ final class Samples {
     }
 
     void addNanos(Figure figure, long nanos) {
-        add(figure, nanos / NANOS_PER_MS);
+        add(figure, Numbers.toMs(nanos));
     }
 
     List<Double> of(Figure figure) {
@@ -40,7 +38,7 @@ final class Samples {
                         Locale.ROOT,
                         "%s %.0f ms",
                         entry.getKey().label().strip(),
-                        entry.getValue().get(entry.getValue().size() - 1)))
+                        entry.getValue().getLast()))
                 .collect(Collectors.joining("; "));
     }
 
@@ -49,16 +47,5 @@ final class Samples {
         Map<Figure, Integer> counts = new EnumMap<>(Figure.class);
         values.forEach((figure, all) -> counts.put(figure, all.size()));
         return counts;
-    }
-
-    /** The median; empty when nothing was measured. */
-    OptionalDouble median(Figure figure) {
-        List<Double> sorted = of(figure).stream().sorted().toList();
-        if (sorted.isEmpty()) {
-            return OptionalDouble.empty();
-        }
-        int upper = sorted.size() / 2;
-        return OptionalDouble.of(
-                sorted.size() % 2 == 1 ? sorted.get(upper) : (sorted.get(upper - 1) + sorted.get(upper)) / 2);
     }
 }

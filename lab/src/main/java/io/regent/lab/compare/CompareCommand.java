@@ -9,7 +9,9 @@ import io.regent.lab.bench.ControllerCommand;
 import io.regent.lab.drill.FailoverCommand;
 import io.regent.lab.drill.SystemOptions;
 import io.regent.lab.report.Invocation;
+import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
+import io.regent.lab.report.TextRenderer;
 import io.regent.lab.traffic.TrafficCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -100,8 +102,10 @@ public final class CompareCommand implements Callable<Integer> {
         ClassArchive.prepare(out::println);
         out.println("On " + invocation.machine());
         Comparison comparison = new Comparison(run(trials, out), scenarios, rounds);
-        ComparisonText.lines(comparison).forEach(out::println);
-        files.write(ComparisonJson.of(comparison, invocation), () -> ComparisonHtml.of(comparison), invocation);
+        Report report = ComparisonReport.of(comparison, invocation);
+        out.println();
+        TextRenderer.lines(report).forEach(out::println);
+        files.write(report, invocation);
         return comparison.passed() ? 0 : 1;
     }
 

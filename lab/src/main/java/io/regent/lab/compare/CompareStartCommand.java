@@ -7,11 +7,15 @@ import io.regent.cli.node.ClassArchive;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
+import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.SequencedMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -80,21 +84,20 @@ final class CompareStartCommand implements Runnable {
         out.println("Kafka with " + String.join(" ", BrokerJvm.KAFKAS_OWN));
         out.println(machine());
         ClassArchive.prepare(out::println);
-        StartSamples samples = new StartSamples();
+        SequencedMap<String, List<Measurement>> starts = new LinkedHashMap<>();
         try (StartTrials trials = StartTrials.open(partitions, idleSeconds * 1_000L)) {
             for (int round = 1; round <= rounds; round++) {
                 for (ComparedSystem system : systems) {
                     for (Measurement measured : trials.run(system)) {
-                        samples.add(system.name(), measured);
+                        starts.computeIfAbsent(system.name(), name -> new ArrayList<>())
+                                .add(measured);
                         out.println("Round " + round + " of " + rounds + ": " + system.name() + " " + measured);
                     }
                 }
             }
         }
         out.println();
-        new StartReport(systems.stream().map(ComparedSystem::name).toList(), samples, partitions, idleSeconds)
-                .lines()
-                .forEach(out::println);
+        TextRenderer.lines(StartReport.of(starts, partitions, idleSeconds)).forEach(out::println);
     }
 
     private static String machine() {

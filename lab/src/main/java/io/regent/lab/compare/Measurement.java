@@ -5,7 +5,7 @@ package io.regent.lab.compare;
  *
  * @param kind the contents of the log directory at the start
  * @param servesMs from the start of the process until it served, milliseconds
- * @param cpuMs the process's processor time until then, milliseconds
+ * @param cpuMs the process's CPU time until then, milliseconds
  * @param residentKb its resident memory after the idle time, in units of 1024 bytes
  */
 record Measurement(Kind kind, long servesMs, long cpuMs, long residentKb) {
@@ -17,7 +17,7 @@ record Measurement(Kind kind, long servesMs, long cpuMs, long residentKb) {
 
     @Override
     public String toString() {
-        return (kind == Kind.EMPTY ? "on an empty directory" : "with the topic") + " serves after " + servesMs + " ms ("
-                + cpuMs + " ms of processor time), " + residentKb / 1024 + " MB resident";
+        return (kind == Kind.EMPTY ? "on an empty log directory" : "with the topic") + " serves after " + servesMs
+                + " ms (" + cpuMs + " ms of CPU time), " + residentKb / 1024 + " MB resident";
     }
 }

@@ -1,55 +1,50 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.common.TextTable;
-import io.regent.lab.report.Spread;
-import java.util.ArrayList;
+import io.regent.lab.report.Block;
+import io.regent.lab.report.Cell;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.Row;
+import io.regent.lab.report.Table;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.ToLongFunction;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/**
- * Formats the figures of two systems as a table, with the ratio of the first to the second.
- *
- * <p>Immutable; never prints.
- *
- * @param systems their two names
- * @param partitions of the topic that the second start of each round finds
- * @param idleSeconds the idle time before memory was read
- */
-record StartReport(List<String> systems, StartSamples samples, int partitions, int idleSeconds) {
-    private static final double KB_IN_MB = 1024;
+/** Builds the report of {@code regent compare start}. Pure. */
+final class StartReport {
 
-    List<String> lines() {
-        TextTable table = new TextTable("Medians (least to greatest)", systems.get(0), systems.get(1), "Ratio");
-        section(table, "Empty log directory", Measurement.Kind.EMPTY);
-        section(table, "Again, with " + partitions + " partitions", Measurement.Kind.WITH_TOPIC);
-        return new ArrayList<>(table.lines());
+    private static final double KB_PER_MB = 1024;
+
+    private StartReport() {}
+
+    /**
+     * @param starts by system; a ratio is the first system's median divided by the other's
+     * @param partitions of the topic that exists at the second start of each round
+     * @param idleSeconds how long a broker idled before its memory was read
+     */
+    static Report of(SequencedMap<String, List<Measurement>> starts, int partitions, int idleSeconds) {
+        return Report.ofText(
+                new Block.Lines(List.of("Median (min to max)")),
+                table("Empty log directory", Measurement.Kind.EMPTY, starts, idleSeconds),
+                table("Restart with " + partitions + " partitions", Measurement.Kind.WITH_TOPIC, starts, idleSeconds));
     }
 
-    private void section(TextTable table, String title, Measurement.Kind kind) {
-        table.row(title, "", "", "");
-        figure(table, "  serves after, ms", kind, Measurement::servesMs, 1);
-        figure(table, "  processor time until then, ms", kind, Measurement::cpuMs, 1);
-        figure(table, "  resident after " + idleSeconds + " s idle, MB", kind, Measurement::residentKb, KB_IN_MB);
+    private static Table table(
+            String heading, Measurement.Kind kind, Map<String, List<Measurement>> starts, int idleSeconds) {
+        Function<String, Stream<Measurement>> ofKind =
+                system -> starts.get(system).stream().filter(start -> start.kind() == kind);
+        List<Row<String>> rows = List.of(
+                row("Time until it serves, ms", ofKind, Measurement::servesMs),
+                row("CPU time until then, ms", ofKind, Measurement::cpuMs),
+                row("Resident after " + idleSeconds + " s idle, MB", ofKind, start -> start.residentKb() / KB_PER_MB));
+        return Table.of(heading, List.copyOf(starts.keySet()), name -> name, rows)
+                .withRatios(Table.Baseline.OTHER_SYSTEM);
     }
 
-    private void figure(
-            TextTable table, String name, Measurement.Kind kind, ToLongFunction<Measurement> figure, double unit) {
-        Spread first = samples.of(systems.get(0), kind, figure);
-        Spread second = samples.of(systems.get(1), kind, figure);
-        table.row(name, text(first, unit), text(second, unit), ratio(first, second));
-    }
-
-    private static String text(Spread spread, double unit) {
-        return String.format(
-                Locale.ROOT,
-                "%.0f (%.0f to %.0f)",
-                spread.median() / unit,
-                spread.least() / unit,
-                spread.greatest() / unit);
-    }
-
-    private static String ratio(Spread first, Spread second) {
-        return second.median() == 0 ? "-" : String.format(Locale.ROOT, "%.2f", first.median() / second.median());
+    private static Row<String> row(
+            String label, Function<String, Stream<Measurement>> starts, Function<Measurement, Number> figure) {
+        return new Row<>(
+                label, system -> Cell.spread(starts.apply(system).map(figure).toList()));
     }
 }

@@ -1,19 +1,19 @@
 package io.regent.lab.compare;
 
-import io.regent.lab.drill.DrillResult;
-import io.regent.lab.drill.DrillText;
-import io.regent.lab.drill.FailoverHtml;
-import io.regent.lab.drill.RoundResult;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.DrillText;
+import io.regent.lab.drill.report.FailoverReport;
+import io.regent.lab.drill.report.RoundResult;
 import io.regent.lab.report.BarChart;
-import io.regent.lab.report.Spread;
+import io.regent.lab.report.Numbers;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * What the comparison found of one system. What could not be measured is empty.
+ * The results of one system. Whatever could not be measured is empty.
  *
  * @param metadata before the drills, and after them
  * @param scenarios of each round that was planned, in order
@@ -44,24 +44,22 @@ record SystemResult(
     }
 
     /** The median of the rounds' longest waits for a write. */
-    Optional<BarChart.Row> waited(Scenario scenario) {
+    Optional<BarChart.Bar> waited(Scenario scenario) {
         return Optional.of(rounds(scenario))
                 .filter(rounds -> !rounds.isEmpty())
-                .map(rounds -> FailoverHtml.bar(name, rounds));
+                .map(rounds -> FailoverReport.bar(name, rounds));
     }
 
     /** The median of the times until another controller was elected. */
     Optional<Long> electedMs(Scenario scenario) {
-        long[] times = rounds(scenario).stream()
+        List<Long> times = rounds(scenario).stream()
                 .flatMap(round -> round.first(Stage.ELECTED).stream())
-                .mapToLong(TimeUnit.NANOSECONDS::toMillis)
-                .toArray();
-        return times.length == 0
-                ? Optional.empty()
-                : Optional.of(Math.round(Spread.of(times).median()));
+                .map(TimeUnit.NANOSECONDS::toMillis)
+                .toList();
+        return Numbers.median(times).stream().mapToObj(Math::round).findFirst();
     }
 
-    /** To be slower than expected is a result here, and no failure. */
+    /** In a comparison, being slower than expected is a result, not a failure. */
     Optional<String> failure() {
         return drill.filter(result -> !result.unharmed())
                 .map(DrillText::conclusion)
@@ -74,6 +72,6 @@ record SystemResult(
                         .orElse(
                                 drill.isPresent()
                                         ? "Nothing acknowledged was lost."
-                                        : "Only read. With --kill-command and --restart-command its brokers are killed as well.");
+                                        : "No drill was run. To kill its brokers too, pass --kill-command and --restart-command.");
     }
 }

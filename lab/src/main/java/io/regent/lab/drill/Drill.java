@@ -16,6 +16,8 @@ import io.regent.lab.drill.load.WriteLedger;
 import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.observe.ClusterObserver;
 import io.regent.lab.drill.observe.ControllerWatch;
+import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.RoundResult;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.transfer.TransferLoad;

@@ -5,6 +5,8 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.report.DrillReport;
+import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.DrilledSystem;
@@ -148,7 +150,7 @@ public final class DrillCommand implements Callable<Integer> {
             try (CleanUp topics = new CleanUp("drill-topics", tidy)) {
                 DrillResult result = drill.run();
                 view.finished(result);
-                files.write(DrillJson.of(result), () -> DrillHtml.of(result), invocation);
+                files.write(DrillReport.of(result), invocation);
                 return result.passed() ? 0 : 1;
             }
         }

@@ -14,6 +14,8 @@ import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.load.PartitionLedger;
 import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.observe.ConnectionWatch;
+import io.regent.lab.drill.report.Moment;
+import io.regent.lab.drill.report.RoundResult;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package io.regent.lab.drill;
 
 import io.regent.cli.common.Home;
 import io.regent.lab.drill.load.WriteLedger;
+import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.Moment;
 import java.io.PrintWriter;
 
 /**

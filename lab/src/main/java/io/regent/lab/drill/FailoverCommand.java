@@ -1,10 +1,15 @@
 package io.regent.lab.drill;
 
+import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.FailoverReport;
+import io.regent.lab.drill.report.FailoverResult;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.report.Invocation;
+import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
+import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,8 +76,9 @@ public final class FailoverCommand implements Callable<Integer> {
             out.println();
         }
         out.println("On " + invocation.machine());
-        new FailoverReport(results).lines().forEach(out::println);
-        files.write(DrillJson.of(results), () -> FailoverHtml.of(results), invocation);
+        Report report = FailoverReport.of(results);
+        TextRenderer.lines(report).forEach(out::println);
+        files.write(report, invocation);
         return results.stream().allMatch(result -> result.drill().passed()) ? 0 : 1;
     }
 

@@ -1,6 +1,7 @@
 package io.regent.lab.drill;
 
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.report.Moment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.regent.lab.drill;
 
+import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.Moment;
 import java.util.function.Consumer;
 
 /** Passes on the heading of each round and shows nothing, for a command that reports progress and results itself. */

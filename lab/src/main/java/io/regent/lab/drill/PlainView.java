@@ -1,5 +1,10 @@
 package io.regent.lab.drill;
 
+import io.regent.lab.drill.report.DrillReport;
+import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.DrillText;
+import io.regent.lab.drill.report.Moment;
+import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 
 /**
@@ -44,7 +49,7 @@ final class PlainView implements DrillView {
     @Override
     public void finished(DrillResult result) {
         println("");
-        DrillText.figures(result).forEach(this::println);
+        TextRenderer.lines(DrillReport.of(result)).forEach(this::println);
     }
 
     @Override

@@ -2,6 +2,11 @@ package io.regent.lab.drill;
 
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.PartitionLedger;
+import io.regent.lab.drill.report.DrillReport;
+import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.DrillText;
+import io.regent.lab.drill.report.Moment;
+import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +93,7 @@ final class TerminalView implements DrillView {
         erase();
         out.println();
         String colour = result.passed() ? GREEN : RED;
-        List<String> lines = DrillText.figures(result);
+        List<String> lines = TextRenderer.lines(DrillReport.of(result));
         lines.subList(0, lines.size() - 1).forEach(out::println);
         out.println(BOLD + colour + lines.get(lines.size() - 1) + RESET);
     }

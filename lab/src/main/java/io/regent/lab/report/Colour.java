@@ -1,12 +1,12 @@
 package io.regent.lab.report;
 
-/** What a bar means. Each is a class of the style sheets. */
+/** What a bar means. Each has a class in the style sheets. */
 public enum Colour {
     CONTROLLER("rules", "active controller"),
-    SERVES("serves", "takes writes"),
-    WAITS("waits", "waits for a write"),
+    SERVES("serves", "accepts writes"),
+    WAITS("waits", "waiting for a write"),
     FAILED("dead", "failed or stopping"),
-    RETURNS("returns", "starts and catches up");
+    RETURNS("returns", "starting and catching up");
 
     final String cssClass;
     final String meaning;

@@ -3,7 +3,7 @@ package io.regent.lab.report;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** An element of a page. Whatever is put into it, other than an element, is written as text and never as markup. Immutable. */
+/** An element of a page. Any child that is not an element is escaped. Immutable. */
 public final class Html {
     private final String name;
     private final String attributes;

@@ -1,13 +1,12 @@
 package io.regent.lab.report;
 
-import static io.regent.lab.report.Html.tag;
-
 import io.regent.cli.common.Home;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,16 +14,21 @@ import java.util.stream.Stream;
 /**
  * How, when and where a command was run.
  *
- * @param command as a shell takes it
+ * @param command quoted for a shell
  * @param version of Regent
  */
 public record Invocation(String command, Instant started, String machine, String version) {
+    public static final List<Row<Invocation>> ROWS = List.of(
+            row("started", "Started", run -> run.started.toString()),
+            row("machine", "Machine", Invocation::machine),
+            row("version", "Regent version", Invocation::version));
+
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+=:,./-]+");
 
-    /** Reports are passed around, and the value of such a setting must not be. */
+    /** Settings whose values are hidden, because reports get shared. */
     private static final Pattern SECRET = Pattern.compile("(?is)((?:password|secret|jaas\\.config|\\.key)=).*");
 
-    /** The command that begins now, with these arguments. */
+    /** The invocation of a command that starts now. */
     public static Invocation of(List<String> arguments) {
         var system = ManagementFactory.getOperatingSystemMXBean();
         return new Invocation(
@@ -41,12 +45,7 @@ public record Invocation(String command, Instant started, String machine, String
         return PLAIN_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
-    List<Html> html() {
-        return List.of(
-                tag("pre.card", command),
-                HtmlTable.pairs(List.of(
-                        List.of("Started", started),
-                        List.of("Machine", machine),
-                        List.of("Regent's version", version))));
+    private static Row<Invocation> row(String key, String label, Function<Invocation, String> text) {
+        return new Row<>(key, label, text.andThen(value -> Cell.of(value, value)));
     }
 }

@@ -9,19 +9,19 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * What happened to several things over the same time, a lane for each. Places are percentages and each text has a cell of its own, so
+ * A timeline with a lane for each broker or partition. Positions are percentages and each text has a cell of its own, so
  * that nothing overlaps at any width, however close two events are.
  *
- * <p>One thread. Times are in milliseconds; the story begins at 0.
+ * <p>One thread. Times are in milliseconds; the fault is at 0.
  */
 public final class LaneChart {
-    /** How much of the time before the story is shown, as a share of its length. */
+    /** The time shown before 0, as a share of the time after it. */
     private static final double LEAD_IN = 0.1;
 
-    /** Of the width: a pixel on a phone. */
+    /** As a share of the width: one pixel on a phone. */
     private static final double SHORTEST_BAR = 0.005;
 
-    /** A phone has room for every second one of them. */
+    /** A phone shows every second tick. */
     private static final int MAX_TICKS = 6;
 
     private static final int MIDDLE_PX = 10;
@@ -41,7 +41,7 @@ public final class LaneChart {
         this.toMs = toMs;
     }
 
-    /** Begins a group of lanes, and says what the figures at their ends are. */
+    /** Starts a group of lanes, with a heading for the figures at their ends. */
     public void group(String name, String figures) {
         rows.add(row("div.lane.group", name, marks, figures));
     }
@@ -59,7 +59,7 @@ public final class LaneChart {
         marks.add(line);
     }
 
-    /** @param bars later ones lie on earlier ones */
+    /** @param bars later ones are drawn over earlier ones */
     public void lane(String name, List<Bar> bars, String figure) {
         List<Bar> visible = bars.stream()
                 .filter(bar -> share(bar.fromMs()) < share(bar.toMs()))
@@ -69,7 +69,7 @@ public final class LaneChart {
     }
 
     private Html bar(Bar bar) {
-        // Thickness says what colour says, for those who cannot tell colours apart.
+        // The thickness repeats the colour's meaning for colour-blind readers.
         int heightPx = switch (bar.colour()) {
             case SERVES, RETURNS -> 4;
             case FAILED -> 8;

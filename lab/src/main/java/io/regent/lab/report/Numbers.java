@@ -1,17 +1,36 @@
 package io.regent.lab.report;
 
 import java.math.BigDecimal;
+import java.util.List;
 import java.util.Locale;
+import java.util.OptionalDouble;
 
-/** Numbers as reports write them. Pure. */
+/** The arithmetic and the number formats of reports. Pure. */
 public final class Numbers {
     private Numbers() {}
+
+    /** The middle sample, or the mean of the middle two; empty if there are none. */
+    public static OptionalDouble median(List<? extends Number> samples) {
+        double[] sorted =
+                samples.stream().mapToDouble(Number::doubleValue).sorted().toArray();
+        return sorted.length == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of((sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2);
+    }
+
+    public static double toMs(long nanos) {
+        return nanos / 1e6;
+    }
+
+    public static String rounded(double number) {
+        return count(Math.round(number));
+    }
 
     public static String count(long number) {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
-    /** @param noun one whose plural ends with an s, in the singular */
+    /** @param noun in the singular; its plural must end with an added s */
     public static String count(long number, String noun) {
         return count(number) + " " + noun + (number == 1 ? "" : "s");
     }
@@ -28,6 +47,17 @@ public final class Numbers {
                 : BigDecimal.valueOf(Math.round(ms / 100.0), 1)
                                 .stripTrailingZeros()
                                 .toPlainString() + " s";
+    }
+
+    /** A time with three significant digits, which is the most that a benchmark on a shared machine can reproduce. */
+    public static String precise(double ms) {
+        return ms >= 1_000
+                ? String.format(Locale.ROOT, ms >= 10_000 ? "%.1f s" : "%.2f s", ms / 1_000)
+                : String.format(Locale.ROOT, ms >= 100 ? "%.0f ms" : "%.1f ms", ms);
+    }
+
+    public static String mb(long megabytes) {
+        return count(megabytes) + " MB";
     }
 
     static String percent(double share) {

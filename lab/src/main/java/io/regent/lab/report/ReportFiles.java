@@ -1,26 +1,23 @@
 package io.regent.lab.report;
 
-import static io.regent.lab.report.Html.tag;
-
 import io.regent.cli.common.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options that write a command's results to files. Filled by the command line; one thread. */
 public final class ReportFiles {
-    @Option(names = "--json", paramLabel = "FILE", description = "Write the figures and timelines to a file as well.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures and timelines to a JSON file.")
     private Path json;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Write them as one page, which needs no other file.")
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write the report as a self-contained HTML page.")
     private Path html;
 
     /**
-     * To be called before minutes are spent on results that could not be stored.
+     * Call this first, so that a run of several minutes does not end with results that cannot be stored.
      *
      * @throws CommandFailure naming the file that cannot be written
      */
@@ -48,28 +45,22 @@ public final class ReportFiles {
         }
     }
 
-    /** Writes the files that are wanted. The page ends with how the command was run, and with the JSON. */
-    public void write(JsonText figures, Supplier<ReportPage> report, Invocation invocation) {
+    /** Writes the requested files. */
+    public void write(Report report, Invocation invocation) {
         if (json != null) {
-            figures.writeTo(json);
+            write(json, JsonRenderer.text(report));
         }
-        if (html == null) {
-            return;
+        if (html != null) {
+            write(html, HtmlRenderer.text(report, invocation));
         }
+    }
+
+    /** @throws CommandFailure if the file cannot be written */
+    public static void write(Path file, String text) {
         try {
-            ReportPage page = report.get();
-            page.section(
-                    "run",
-                    "How it was run",
-                    invocation.html(),
-                    ReportPage.fold(
-                            "All figures, as --json writes them",
-                            "",
-                            false,
-                            tag("pre.card", figures.text()).with("id", "json")));
-            Files.writeString(html, page.text());
+            Files.writeString(file, text);
         } catch (IOException e) {
-            throw new CommandFailure("cannot write " + html + ": " + e.getMessage(), e);
+            throw new CommandFailure("cannot write " + file + ": " + e.getMessage(), e);
         }
     }
 }

@@ -1,2 +1,2 @@
-/** The parts of a report: one HTML file that needs no script and no other file. They know nothing of what is reported. */
+/** The model of a command's results, {@link io.regent.lab.report.Report}, and its renderers for text, JSON and HTML. */
 package io.regent.lab.report;

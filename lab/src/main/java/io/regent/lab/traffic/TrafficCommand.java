@@ -11,6 +11,8 @@ import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.DrilledSystem.OnZooKeeper;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
@@ -107,7 +110,7 @@ public final class TrafficCommand implements Callable<Integer> {
             if (scraped) {
                 clusters.put("Regent, scraped", scraper.start(systems.getFirst(), SETTINGS, out::println));
             }
-            measure(clusters, out).lines().forEach(out::println);
+            TextRenderer.lines(measure(clusters, out)).forEach(out::println);
         } finally {
             clusters.values().forEach(ClusterUnderTest::close);
         }
@@ -124,18 +127,19 @@ public final class TrafficCommand implements Callable<Integer> {
         return systems;
     }
 
-    private TrafficReport measure(Map<String, ClusterUnderTest> clusters, PrintWriter out) throws InterruptedException {
-        TrafficReport report = new TrafficReport();
+    private Report measure(Map<String, ClusterUnderTest> clusters, PrintWriter out) throws InterruptedException {
+        SequencedMap<String, List<Map<TrafficFigure, Long>>> measured = new LinkedHashMap<>();
         for (int round = 1 - warmUpRounds; round <= rounds; round++) {
             out.println(round < 1 ? "Warming up" : "Round " + round + " of " + rounds);
             for (var system : clusters.entrySet()) {
                 Map<TrafficFigure, Long> figures = measureOnce(system.getKey(), system.getValue());
                 if (round >= 1) {
-                    report.add(system.getKey(), figures);
+                    measured.computeIfAbsent(system.getKey(), name -> new ArrayList<>())
+                            .add(figures);
                 }
             }
         }
-        return report;
+        return TrafficReport.of(measured);
     }
 
     private Map<TrafficFigure, Long> measureOnce(String name, ClusterUnderTest cluster) throws InterruptedException {

@@ -1,59 +1,34 @@
 package io.regent.lab.traffic;
 
-import io.regent.cli.common.TextTable;
-import io.regent.lab.report.Spread;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.regent.lab.report.Cell;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.Row;
+import io.regent.lab.report.Table;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.stream.Stream;
 
-/** The rounds of all systems as one table. One thread; never prints. */
+/** Builds the report of {@code regent compare traffic}. Pure. */
 final class TrafficReport {
-    private final Map<String, List<Map<TrafficFigure, Long>>> rounds = new LinkedHashMap<>();
 
-    /** Adds a round. The first system is the one that the others are compared with. */
-    void add(String system, Map<TrafficFigure, Long> round) {
-        rounds.computeIfAbsent(system, name -> new ArrayList<>()).add(round);
+    private TrafficReport() {}
+
+    /** @param rounds by system; the first system is the baseline for the ratios */
+    static Report of(SequencedMap<String, List<Map<TrafficFigure, Long>>> rounds) {
+        List<Row<String>> rows = Stream.of(TrafficFigure.values())
+                .map(figure -> new Row<String>(figure.label(), system -> cell(rounds.get(system), figure)))
+                .toList();
+        Table table = Table.of("Median (min to max)", List.copyOf(rounds.keySet()), name -> name, rows);
+        return Report.ofText(table.withRatios(Table.Baseline.FIRST_SYSTEM));
     }
 
-    List<String> lines() {
-        TextTable table = new TextTable(row("median (least to most)", system -> system));
-        for (TrafficFigure figure : TrafficFigure.values()) {
-            table.row(row(figure.label(), system -> cell(system, figure)));
-        }
-        return table.lines();
-    }
-
-    private String[] row(String heading, UnaryOperator<String> cell) {
-        return Stream.concat(Stream.of(heading), rounds.keySet().stream().map(cell))
-                .toArray(String[]::new);
-    }
-
-    private String cell(String system, TrafficFigure figure) {
-        String first = rounds.keySet().iterator().next();
-        Optional<Spread> base = system.equals(first) ? Optional.empty() : spread(first, figure);
-        return spread(system, figure)
-                .map(own -> text(own) + base.map(other -> ratio(own, other)).orElse(""))
-                .orElse("not supported");
-    }
-
-    private static String text(Spread spread) {
-        return String.format(Locale.ROOT, "%,.0f (%,d to %,d)", spread.median(), spread.least(), spread.greatest());
-    }
-
-    private static String ratio(Spread own, Spread base) {
-        return String.format(Locale.ROOT, " x%.2f", own.median() / base.median());
-    }
-
-    private Optional<Spread> spread(String system, TrafficFigure figure) {
-        long[] values = rounds.get(system).stream()
-                .filter(round -> round.containsKey(figure))
-                .mapToLong(round -> round.get(figure))
-                .toArray();
-        return values.length == 0 ? Optional.empty() : Optional.of(Spread.of(values));
+    private static Cell cell(List<Map<TrafficFigure, Long>> rounds, TrafficFigure figure) {
+        List<Long> samples = rounds.stream()
+                .map(round -> round.get(figure))
+                .filter(Objects::nonNull)
+                .toList();
+        return samples.isEmpty() ? Cell.text("not supported") : Cell.spread(samples);
     }
 }

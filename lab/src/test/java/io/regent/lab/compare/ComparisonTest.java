@@ -5,32 +5,60 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ActiveController;
+import io.regent.lab.PromisedTable;
+import io.regent.lab.ReportText;
+import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.RoundResult;
+import io.regent.lab.drill.report.SampleDrills;
+import io.regent.lab.report.HtmlRenderer;
 import io.regent.lab.report.Invocation;
+import io.regent.lab.report.JsonRenderer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
     private static final SystemResult REGENT = SampleComparison.system("Regent", Election.REGENT, 250, 0);
 
-    private static Stream<String> cells(Comparison comparison) {
-        return ComparisonText.lines(comparison).stream()
-                .map(line -> line.strip().replaceAll("  +", "|"));
+    private static final Invocation INVOCATION = Invocation.of(List.of());
+
+    private static List<String> cells(Comparison comparison) {
+        return ReportText.cells(ComparisonReport.of(comparison, INVOCATION));
+    }
+
+    @Test
+    void programsThatReadTheJsonFindEveryField() throws IOException {
+        List<Scenario> all = List.of(Scenario.values());
+        SystemResult kraft = SampleComparison.system("KRaft", Election.KRAFT, 250, 0);
+        RoundResult[] rounds =
+                all.stream().map(scenario -> SampleDrills.kill(99_000, 2)).toArray(RoundResult[]::new);
+        DrillResult lossy = SampleDrills.drill("KRaft", 1, rounds);
+        SystemResult system = new SystemResult(
+                "KRaft",
+                Election.KRAFT,
+                kraft.footprint(),
+                kraft.metadata(),
+                all,
+                Optional.of(lossy),
+                Optional.empty());
+
+        assertThat(PromisedTable.fieldsOf(ComparisonReport.of(new Comparison(List.of(system), all, 1), INVOCATION)))
+                .containsAll(PromisedTable.jsonFields("compare").toList());
     }
 
     @Test
     void systemsStandSideBySideWithTheMediansOfEachDrill() {
         assertThat(cells(SampleComparison.of(REGENT, SampleComparison.system("KRaft", Election.KRAFT, 11_200, 0))))
                 .containsSubsequence(
-                        "Written to|ZooKeeper|__cluster_metadata",
-                        "Its epoch|1 → 5|1 → 5",
+                        "Stored in|ZooKeeper|__cluster_metadata",
+                        "Controller epoch|1 → 5|1 → 5",
                         "Voters|-|1, 2, 3",
-                        "Leader epochs at the end|2 to 4|2 to 4",
+                        "Final leader epochs|2 to 4|2 to 4",
                         "One ZooKeeper server, resident|80 MB|none",
                         "The controller is killed|125 ms|5,600 ms",
                         "Longest wait for a write|Regent|KRaft",
@@ -49,7 +77,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aSystemThatDoesNotStartIsReportedBesideTheOthers() throws IOException {
+    void aSystemThatDoesNotStartIsReportedBesideTheOthers() {
         SystemResult broken = new SystemTrial(
                         "KRaft",
                         Election.KRAFT,
@@ -64,10 +92,10 @@ class ComparisonTest {
         assertThat(comparison.passed()).isFalse();
         assertThat(cells(comparison))
                 .contains("The controller is killed|250 ms|-", "KRaft: FAILED: broker 1 did not start");
-        assertThat(ComparisonHtml.of(comparison).text())
+        assertThat(HtmlRenderer.text(ComparisonReport.of(comparison, INVOCATION), INVOCATION))
                 .contains("KRaft: FAILED: broker 1 did not start")
                 .doesNotContain("Nothing acknowledged");
-        assertThat(ComparisonJson.of(comparison, Invocation.of(List.of())).text())
+        assertThat(JsonRenderer.text(ComparisonReport.of(comparison, INVOCATION)))
                 .contains("\"failure\" : \"FAILED: broker 1");
     }
 

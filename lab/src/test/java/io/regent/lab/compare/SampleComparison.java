@@ -1,8 +1,8 @@
 package io.regent.lab.compare;
 
 import io.regent.cli.node.ActiveController;
-import io.regent.lab.drill.RoundResult;
-import io.regent.lab.drill.SampleDrills;
+import io.regent.lab.drill.report.RoundResult;
+import io.regent.lab.drill.report.SampleDrills;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.ReportFiles;
 import java.util.List;
@@ -50,6 +50,6 @@ public final class SampleComparison {
                 system(name, Election.REGENT, 250, 0),
                 system("Kafka 3.9.2 ZooKeeper", Election.ZOOKEEPER, 15_104, 0),
                 system("Kafka 4.4.0 KRaft", Election.KRAFT, 11_200, 0));
-        files.write(ComparisonJson.of(comparison, invocation), () -> ComparisonHtml.of(comparison), invocation);
+        files.write(ComparisonReport.of(comparison, invocation), invocation);
     }
 }

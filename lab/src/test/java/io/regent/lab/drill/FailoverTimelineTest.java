@@ -3,6 +3,8 @@ package io.regent.lab.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.report.DrillText;
+import io.regent.lab.drill.report.Moment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,35 +1,33 @@
 package io.regent.lab.traffic;
 
+import static io.regent.lab.traffic.TrafficFigure.PRODUCE;
+import static io.regent.lab.traffic.TrafficFigure.TRANSACTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.lab.ReportText;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import org.junit.jupiter.api.Test;
 
 class TrafficReportTest {
-    private final TrafficReport report = new TrafficReport();
+    private final SequencedMap<String, List<Map<TrafficFigure, Long>>> rounds = new LinkedHashMap<>();
 
     @Test
     void theMedianOfEachOtherSystemIsComparedWithThatOfTheFirst() {
-        for (long records : new long[] {1_000, 9_000, 2_000}) {
-            report.add("Regent", Map.of(TrafficFigure.PRODUCE, records));
-            report.add("Kafka", Map.of(TrafficFigure.PRODUCE, 1_500L));
-        }
+        rounds.put("Regent", List.of(Map.of(PRODUCE, 1_000L), Map.of(PRODUCE, 9_000L), Map.of(PRODUCE, 2_000L)));
+        rounds.put("Kafka", List.of(Map.of(PRODUCE, 1_500L)));
 
-        assertThat(line(TrafficFigure.PRODUCE)).endsWith("2,000 (1,000 to 9,000)  1,500 (1,500 to 1,500) x0.75");
+        assertThat(ReportText.cells(TrafficReport.of(rounds)))
+                .contains(PRODUCE.label() + "|2,000 (1,000 to 9,000)|1,500|0.75");
     }
 
     @Test
     void whatASystemCannotDoHasNoFigure() {
-        report.add("Regent", Map.of(TrafficFigure.TRANSACTIONS, 7L));
-        report.add("older", Map.of());
+        rounds.put("Regent", List.of(Map.of(TRANSACTIONS, 7L)));
+        rounds.put("older", List.of(Map.of()));
 
-        assertThat(line(TrafficFigure.TRANSACTIONS)).contains("7 (7 to 7)").endsWith("not supported");
-    }
-
-    private String line(TrafficFigure figure) {
-        return report.lines().stream()
-                .filter(line -> line.startsWith(figure.label()))
-                .findFirst()
-                .orElseThrow();
+        assertThat(ReportText.cells(TrafficReport.of(rounds))).contains(TRANSACTIONS.label() + "|7|not supported");
     }
 }

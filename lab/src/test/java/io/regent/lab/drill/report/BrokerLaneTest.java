@@ -1,6 +1,6 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
-import static io.regent.lab.drill.SampleDrills.moment;
+import static io.regent.lab.drill.report.SampleDrills.moment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.lab.drill.fault.Stage;

@@ -1,9 +1,8 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferVerdict;
-import io.regent.lab.report.Spread;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,9 +13,9 @@ import java.util.Optional;
  * @param workload what was written
  * @param rounds the faults, in order
  * @param longestGapsNanos for each partition, the longest time between two acknowledged writes around any of the faults
- * @param verdict what became of the records
+ * @param verdict the check of the records
  * @param consumed distinct records that the consumer group received
- * @param transfers what became of the transactional load, if there was one
+ * @param transfers the check of the transactional load, if there was one
  */
 public record DrillResult(
         String cluster,
@@ -26,26 +25,25 @@ public record DrillResult(
         Verdict verdict,
         long consumed,
         Optional<TransferVerdict> transfers) {
-    long longestGapNanos() {
+    public long longestGapNanos() {
         return longestGapsNanos.stream().mapToLong(Long::longValue).max().orElse(0);
     }
 
     /** The median over all rounds of the longest gap in any partition. */
-    long medianGapNanos() {
-        long[] gaps = rounds.stream().mapToLong(RoundResult::longestGapNanos).toArray();
-        return gaps.length == 0 ? 0 : (long) Spread.of(gaps).median();
+    public long medianGapNanos() {
+        return RoundResult.medianGapNanos(rounds);
     }
 
-    boolean recovered() {
+    public boolean recovered() {
         return rounds.stream().allMatch(RoundResult::recovered);
     }
 
-    /** What became of each fault. */
+    /** The outcome of each fault. */
     public List<Judgement> judgements() {
         return Judgement.of(rounds);
     }
 
-    boolean asExpected() {
+    public boolean asExpected() {
         return judgements().stream().allMatch(Judgement::asExpected);
     }
 
@@ -57,8 +55,8 @@ public record DrillResult(
                 && recovered();
     }
 
-    /** Whether the cluster is unharmed, and did what it should. */
-    boolean passed() {
+    /** Whether the cluster is unharmed, and behaved as expected. */
+    public boolean passed() {
         return unharmed() && asExpected();
     }
 }

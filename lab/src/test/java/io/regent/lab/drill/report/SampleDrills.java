@@ -1,4 +1,4 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import io.regent.cli.node.ActiveController;
 import io.regent.lab.drill.fault.Expectation;
@@ -9,6 +9,7 @@ import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.LongStream;
@@ -81,5 +82,10 @@ public final class SampleDrills {
                 drill.verdict(),
                 drill.consumed(),
                 Optional.of(transfers));
+    }
+
+    /** A drill with transactions that waited longer than expected, so that no part of its JSON is empty. */
+    public static DrillResult withEveryField() {
+        return with(drill("Regent", 0, kill(99_000, 2)), new TransferVerdict(Map.of()));
     }
 }

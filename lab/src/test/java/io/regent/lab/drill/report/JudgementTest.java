@@ -1,4 +1,4 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

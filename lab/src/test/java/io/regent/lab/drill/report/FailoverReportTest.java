@@ -1,9 +1,10 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.ActiveController;
 import io.regent.lab.PromisedTable;
+import io.regent.lab.ReportText;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Verdict;
@@ -55,23 +56,28 @@ class FailoverReportTest {
                 true);
     }
 
+    private static List<String> cells(List<FailoverResult> results) {
+        return ReportText.cells(FailoverReport.of(results));
+    }
+
     @Test
     void eachSystemIsComparedWithTheFirst() {
         List<FailoverResult> results = List.of(
                 drill("Regent", 0, 300, 200, 400),
                 drill("ZooKeeper", 0, 17_400, 18_000, 17_100),
                 drill("KRaft", 0, 12_000));
-        assertThat(new FailoverReport(results).lines())
+        assertThat(cells(results))
                 .containsExactly(
-                        "Medians of 3 kills (least to greatest)           Regent               ZooKeeper               Times  KRaft  Times",
-                        "Longest time without a write, any partition, ms  300 (200 to 400)     17400 (17100 to 18000)  58.0   12000  40.0",
-                        "Another controller after, ms                     150 (100 to 200)     8700 (8550 to 9000)     58.0   6000   40.0",
-                        "All leaders elsewhere after, ms                  290 (190 to 390)     17390 (17090 to 17990)  60.0   11990  41.3",
-                        "All partitions take writes after, ms             300 (200 to 400)     17400 (17100 to 18000)  58.0   12000  40.0",
-                        "Restarted, in every ISR after, ms                2000 (2000 to 2000)  2000 (2000 to 2000)     1.0    2000   1.0",
-                        "Records acknowledged                             1000                 1000                           1000",
-                        "Records lost                                     0                    0                              0",
-                        "Records duplicated                               0                    0                              0",
+                        "Figures",
+                        "kill, median of 3 rounds (min to max)|Regent|ZooKeeper|Ratio|KRaft|Ratio",
+                        "Longest wait for a write, ms|300 (200 to 400)|17,400 (17,100 to 18,000)|58.0|12,000|40.0",
+                        "New controller elected after, ms|150 (100 to 200)|8,700 (8,550 to 9,000)|58.0|6,000|40.0",
+                        "All leaders moved after, ms|290 (190 to 390)|17,390 (17,090 to 17,990)|60.0|11,990|41.3",
+                        "All partitions writable after, ms|300 (200 to 400)|17,400 (17,100 to 18,000)|58.0|12,000|40.0",
+                        "From restart until back in every ISR, ms|2,000 (2,000 to 2,000)|2,000 (2,000 to 2,000)|1.00|2,000|1.00",
+                        "Records acknowledged|1,000|1,000|1,000",
+                        "Records lost|0|0|0",
+                        "Records duplicated|0|0|0",
                         "",
                         "Regent: Nothing acknowledged was lost.",
                         "ZooKeeper: Nothing acknowledged was lost.",
@@ -82,23 +88,22 @@ class FailoverReportTest {
     void whatNeverHappenedHasNoFigureAndNoRatio() {
         FailoverResult regent = result("Regent", 0, List.of(round(200, false)));
         FailoverResult kraft = result("KRaft", 0, List.of(round(12_000, true)));
-        assertThat(new FailoverReport(List.of(regent, kraft)).lines())
-                .anyMatch(line -> line.matches("One kill +Regent +KRaft +Times"))
-                .anyMatch(line -> line.matches("Another controller after, ms +- +6000 +-"));
+        assertThat(cells(List.of(regent, kraft)))
+                .contains("kill, one round|Regent|KRaft|Ratio", "New controller elected after, ms|-|6,000");
     }
 
     @Test
     void aLossIsReportedForTheSystemThatLostRecords() {
-        assertThat(new FailoverReport(List.of(drill("Regent", 0, 200), drill("KRaft", 7, 9_000))).lines())
-                .contains("Regent: Nothing acknowledged was lost.", "KRaft: FAILED: 7 acknowledged records are lost.");
+        assertThat(cells(List.of(drill("Regent", 0, 200), drill("KRaft", 7, 9_000))))
+                .contains("Regent: Nothing acknowledged was lost.", "KRaft: FAILED: 7 acknowledged records were lost.");
     }
 
     @Test
     void programsThatReadTheJsonFindEveryField() throws IOException {
-        FailoverResult result = drill("Regent", 0, 300);
-        assertThat(PromisedTable.fieldsOf(DrillJson.of(result.drill())))
+        FailoverResult result = new FailoverResult("Regent", SampleDrills.withEveryField());
+        assertThat(PromisedTable.fieldsOf(DrillReport.of(result.drill())))
                 .containsAll(PromisedTable.jsonFields("drill").toList());
-        assertThat(PromisedTable.fieldsOf(DrillJson.of(List.of(result))))
+        assertThat(PromisedTable.fieldsOf(FailoverReport.of(List.of(result))))
                 .containsAll(PromisedTable.jsonFields("compare failover").toList());
         assertThat(Stage.values())
                 .extracting(Stage::name)

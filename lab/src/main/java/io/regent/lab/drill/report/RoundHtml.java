@@ -1,4 +1,4 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import static io.regent.lab.report.Html.tag;
 
@@ -8,10 +8,10 @@ import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
 import io.regent.lab.report.Colour;
 import io.regent.lab.report.Html;
+import io.regent.lab.report.HtmlRenderer;
 import io.regent.lab.report.LaneChart;
 import io.regent.lab.report.LaneChart.Bar;
 import io.regent.lab.report.Numbers;
-import io.regent.lab.report.ReportPage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,18 +20,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One round in a report: the failover from close by, the time until all is as before, and each step. Pure. */
+/** Draws one round: the failover in detail, the time until full recovery, and each step. Pure. */
 public final class RoundHtml {
-    /** More lanes are no longer seen at a glance. Those with the longest gaps are drawn. */
+    /** More lanes cannot be read at a glance. The partitions with the longest gaps are drawn. */
     static final int MAX_PARTITION_LANES = 100;
 
-    /** An axis goes on after the last event, so that one sees writes flow again. */
+    /** The axis extends beyond the last event to show that writes have resumed. */
     private static final double AXIS_FACTOR = 1.25;
 
     /** Five records of the usual load. */
     private static final double SHORTEST_AXIS_MS = 100;
 
-    private static final double NANOS_PER_MS = 1e6;
     private static final Set<Stage> FAILOVER = Set.of(
             Stage.KILLED,
             Stage.FAULT,
@@ -44,20 +43,22 @@ public final class RoundHtml {
 
     private RoundHtml() {}
 
-    /** The round under a heading that opens it. */
-    public static Html folded(RoundResult round) {
-        return ReportPage.fold(
-                round.title(), Numbers.ms(round.longestGapMs()), false, failover(round), aftermath(round));
+    /** Each round under a heading that expands it. */
+    public static List<Html> folded(List<RoundResult> rounds) {
+        return rounds.stream()
+                .map(round -> HtmlRenderer.fold(
+                        round.title(), Numbers.ms(round.longestGapMs()), failover(round), aftermath(round)))
+                .toList();
     }
 
-    /** The stages, and a lane for each broker and each partition, until all take writes again. */
+    /** The stages, and a lane for each broker and each partition, until all partitions accept writes again. */
     static List<Html> failover(RoundResult round) {
         List<Moment> stages = round.moments().stream()
                 .filter(moment -> FAILOVER.contains(moment.stage()))
                 .toList();
         LaneChart chart = chart(round, stages);
         chart.group("Stages", "after");
-        stages.forEach(moment -> chart.mark(name(moment.stage()), moment.afterNanos() / NANOS_PER_MS));
+        stages.forEach(moment -> chart.mark(name(moment.stage()), Numbers.toMs(moment.afterNanos())));
         chart.group("Brokers", "");
         addBrokers(chart, round);
         chart.group("Partitions", "longest wait");
@@ -83,15 +84,17 @@ public final class RoundHtml {
         boolean silent = Faults.named(round.fault()).effect() == Fault.Effect.SILENCE;
         return "A wait is the time between two acknowledged writes."
                 + (silent
-                        ? " A client whose request is with the silent broker waits for its own request.timeout.ms."
+                        ? " A client with a request in flight to the unresponsive broker waits for its request.timeout.ms."
                         : "")
                 + (round.interrupted().isEmpty()
                         ? ""
                         : " * Led by broker " + round.victim().id() + " before the fault.")
-                + (hidden > 0 ? " Not drawn: " + Numbers.count(hidden, "partition") + " with no longer waits." : "");
+                + (hidden > 0
+                        ? " Not drawn: " + Numbers.count(hidden, "partition") + " with shorter or equal waits."
+                        : "");
     }
 
-    /** The whole round from afar, and its timeline. */
+    /** An overview of the whole round, and its timeline. */
     static List<Html> aftermath(RoundResult round) {
         LaneChart chart = chart(round, round.moments());
         addBrokers(chart, round);
@@ -104,7 +107,7 @@ public final class RoundHtml {
                         tag("td", moment.text())))
                 .toList();
         return List.of(
-                tag("h3", "From the fault to its end"),
+                tag("h3", "From the fault to the end of the round"),
                 chart.html(),
                 tag("h3", "Step by step"),
                 tag("table.steps", steps));
@@ -117,9 +120,9 @@ public final class RoundHtml {
                 .map(Gap::toNanos)
                 .orElse(0L);
         long endNanos = moments.stream().mapToLong(Moment::afterNanos).reduce(gapEndNanos, Math::max);
-        // Of a cluster that did not recover, nothing is known after the last gap.
+        // If the cluster did not recover, nothing is known after the last gap.
         double factor = round.recovered() ? AXIS_FACTOR : 1;
-        return new LaneChart(Math.max(SHORTEST_AXIS_MS, factor * endNanos / NANOS_PER_MS));
+        return new LaneChart(Math.max(SHORTEST_AXIS_MS, factor * Numbers.toMs(endNanos)));
     }
 
     private static void addBrokers(LaneChart chart, RoundResult round) {
@@ -143,7 +146,7 @@ public final class RoundHtml {
         List<Bar> bars =
                 new ArrayList<>(List.of(new Bar(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY, Colour.SERVES)));
         gaps.forEach(
-                gap -> bars.add(new Bar(gap.fromNanos() / NANOS_PER_MS, gap.toNanos() / NANOS_PER_MS, Colour.WAITS)));
+                gap -> bars.add(new Bar(Numbers.toMs(gap.fromNanos()), Numbers.toMs(gap.toNanos()), Colour.WAITS)));
         return bars;
     }
 }

@@ -1,16 +1,15 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.report.Colour;
 import io.regent.lab.report.LaneChart.Bar;
+import io.regent.lab.report.Numbers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** What a broker was at each time of a round, by the round's timeline. Pure. */
+/** A broker's state over the course of a round, derived from the round's timeline. Pure. */
 final class BrokerLane {
-    private static final double NANOS_PER_MS = 1e6;
-
     private BrokerLane() {}
 
     static List<Bar> of(RoundResult round, int broker) {
@@ -22,7 +21,7 @@ final class BrokerLane {
                     ? afterOwn(moment.stage(), state)
                     : afterOther(moment.stage(), state);
             if (next != state) {
-                double atMs = moment.afterNanos() / NANOS_PER_MS;
+                double atMs = Numbers.toMs(moment.afterNanos());
                 bars.add(new Bar(sinceMs, atMs, state));
                 state = next;
                 sinceMs = atMs;

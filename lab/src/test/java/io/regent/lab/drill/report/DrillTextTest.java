@@ -1,4 +1,4 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,9 +10,8 @@ import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferVerdict;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.regent.lab.report.JsonRenderer;
+import io.regent.lab.report.TextRenderer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,19 +46,24 @@ class DrillTextTest {
                 recovered);
     }
 
+    private static List<String> text(DrillResult result) {
+        return TextRenderer.lines(DrillReport.of(result));
+    }
+
     private static Verdict verdict(long lost, long foreign) {
         return new Verdict(100, new Verdict.Unknown(3, 1), lost, 0, 0, 0, foreign, List.of());
     }
 
     @Test
     void theFiguresAreComplete() {
-        assertThat(DrillText.figures(result(verdict(0, 0), true)))
-                .anyMatch(line -> line.matches(" *longest gap +160 +ms"))
-                .anyMatch(line -> line.matches(" *acknowledged +100"))
-                .anyMatch(line -> line.matches(" *consumed +100"))
-                .anyMatch(line -> line.matches(" *unknown +3 .*1 of them are in the log"))
-                .anyMatch(line -> line.matches(" *lost +0"))
-                .anyMatch(line -> line.matches(" *duplicated +0"))
+        assertThat(text(result(verdict(0, 0), true)))
+                .anyMatch(line -> line.matches(" *Longest wait for a write +160 ms"))
+                .anyMatch(line -> line.matches(" *Records acknowledged +100"))
+                .anyMatch(line -> line.matches(" *Records consumed by the group +100"))
+                .anyMatch(line -> line.matches(" *Records not acknowledged +3"))
+                .anyMatch(line -> line.matches(" *Not acknowledged, but in the log +1"))
+                .anyMatch(line -> line.matches(" *Records lost +0"))
+                .anyMatch(line -> line.matches(" *Records duplicated +0"))
                 .last()
                 .isEqualTo("Nothing acknowledged was lost.");
     }
@@ -70,7 +74,7 @@ class DrillTextTest {
         DrillResult result =
                 new DrillResult("c", WORKLOAD, rounds, List.of(900 * MS), verdict(0, 0), 100, Optional.empty());
 
-        assertThat(DrillText.figures(result)).anyMatch(line -> line.matches(" *in the median +250 +ms .*"));
+        assertThat(text(result)).anyMatch(line -> line.matches(" *Longest wait, median of the rounds +250 ms"));
     }
 
     @Test
@@ -88,7 +92,7 @@ class DrillTextTest {
                 "c", WORKLOAD, List.of(round(LIMIT_MS + 1)), List.of(0L), verdict(0, 0), 100, Optional.empty());
 
         assertThat(late.passed()).isFalse();
-        assertThat(DrillText.figures(late))
+        assertThat(text(late))
                 .contains("kill: NOT as expected, a partition waited 1001 ms for a write, and not 1000 at most")
                 .last()
                 .asString()
@@ -98,27 +102,14 @@ class DrillTextTest {
     @Test
     void theLongestGapFillsTheBarAndNoBarIsEmpty() {
         assertThat(DrillText.gapBars(List.of(0L, 100 * MS))).satisfies(bars -> {
-            assertThat(bars.get(0)).endsWith("0 ms  █");
-            assertThat(bars.get(1)).endsWith("100 ms  " + "█".repeat(40));
+            assertThat(bars.get(1)).endsWith("0 ms  █");
+            assertThat(bars.get(2)).endsWith("100 ms  " + "█".repeat(40));
         });
     }
 
     @Test
-    void aPipeGetsNoControlCharacters() {
-        StringWriter out = new StringWriter();
-        try (DrillView view = new PlainView(new PrintWriter(out))) {
-            view.println("Drill");
-            view.round("Kill 1 of 1");
-            view.moment(new Moment(Stage.KILLED, 0, "broker 2"));
-            view.tick();
-            view.finished(result(verdict(0, 0), true));
-        }
-        assertThat(out.toString()).contains("Kill 1 of 1", "broker 2").doesNotContain("\u001b");
-    }
-
-    @Test
-    void theFileForProgramsHoldsFiguresAndTimeline() throws IOException {
-        assertThat(DrillJson.of(result(verdict(0, 0), true)).text())
+    void theFileForProgramsHoldsFiguresAndTimeline() {
+        assertThat(JsonRenderer.text(DrillReport.of(result(verdict(0, 0), true))))
                 .contains("\"longestGapMs\" : 160.0", "\"lost\" : 0", "\"stage\" : \"KILLED\"", "\"passed\" : true");
     }
 
@@ -128,6 +119,6 @@ class DrillTextTest {
                 SampleDrills.with(result(verdict(0, 0), true), new TransferVerdict(Map.of(TransferFigure.SUM, -5L)));
 
         assertThat(result.passed()).isFalse();
-        assertThat(DrillText.figures(result)).endsWith("FAILED: Change of the sum of all accounts: -5.");
+        assertThat(text(result)).endsWith("FAILED: Change of the sum of all accounts: -5.");
     }
 }

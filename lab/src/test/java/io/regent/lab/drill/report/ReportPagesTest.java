@@ -1,4 +1,4 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,14 +45,14 @@ class ReportPagesTest {
         DrillResult drill = SampleDrills.with(
                 SampleDrills.drill(MARKUP, 0, SampleDrills.kill(1_219, 12), SampleDrills.kill(201, 12)),
                 new TransferVerdict(Map.of(TransferFigure.COMMITTED, 77L)));
-        files("drill").write(DrillJson.of(drill), () -> DrillHtml.of(drill), invocation);
+        files("drill").write(DrillReport.of(drill), invocation);
         DrillResult failed =
                 SampleDrills.drill("large", 7, SampleDrills.kill(119_000, RoundHtml.MAX_PARTITION_LANES + 5));
-        files("failed").write(DrillJson.of(failed), () -> DrillHtml.of(failed), invocation);
+        files("failed").write(DrillReport.of(failed), invocation);
         List<FailoverResult> results = List.of(
                 new FailoverResult(MARKUP, SampleDrills.drill("a", 0, SampleDrills.kill(247, 2))),
                 new FailoverResult("KRaft", SampleDrills.drill("b", 0, SampleDrills.kill(11_249, 2))));
-        files("failover").write(DrillJson.of(results), () -> FailoverHtml.of(results), invocation);
+        files("failover").write(FailoverReport.of(results), invocation);
         SampleComparison.write(MARKUP, files("compare"), invocation);
     }
 
@@ -132,7 +132,7 @@ class ReportPagesTest {
                 .isEqualTo("No partition waited longer than 1.2 s for a write. Nothing acknowledged was lost.");
         assertThat(text("#figures"))
                 .contains(
-                        "Longest wait " + json.get("longestGapMs").asLong() + " ms",
+                        "Longest wait for a write " + json.get("longestGapMs").asLong() + " ms",
                         "rounds " + json.get("medianGapMs").asLong() + " ms",
                         "acknowledged " + json.get("acknowledged"));
         assertThat(text("#expected"))
@@ -182,7 +182,7 @@ class ReportPagesTest {
     void aLossIsTheHeadline() throws IOException {
         JsonNode json = open("failed");
 
-        assertThat(text("#verdict")).isEqualTo("FAILED: " + json.get("lost") + " acknowledged records are lost.");
+        assertThat(text("#verdict")).isEqualTo("FAILED: " + json.get("lost") + " acknowledged records were lost.");
         assertThat(text("#expected")).contains("not as expected");
         assertThat(text("#story")).contains("partition 0 119000 ms", "Not drawn: 5 partitions");
     }

@@ -1,15 +1,16 @@
-package io.regent.lab.drill;
+package io.regent.lab.drill.report;
 
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
-import io.regent.lab.report.Spread;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The rounds of one fault, held against what was expected. The median of their waits counts, so that one busy moment of the machine
- * decides nothing.
+ * The rounds of one fault, compared with what was expected. They are judged by the median of their waits, so that a
+ * moment of load on the machine does not fail a drill.
  *
  * <p>Immutable; pure.
  *
@@ -19,15 +20,13 @@ import java.util.Map;
  * @param differences how the cluster differed from that; empty when it did not
  */
 public record Judgement(String fault, Expectation expected, long waitedMs, List<String> differences) {
-    private static final long NANOS_PER_MS = 1_000_000;
-
     private record Key(String fault, Expectation expected) {}
 
     /** One judgement for each fault and expectation. */
     static List<Judgement> of(List<RoundResult> rounds) {
         Map<Key, List<RoundResult>> groups = new LinkedHashMap<>();
         for (RoundResult round : rounds) {
-            groups.computeIfAbsent(new Key(round.fault(), round.expected()), key -> new java.util.ArrayList<>())
+            groups.computeIfAbsent(new Key(round.fault(), round.expected()), key -> new ArrayList<>())
                     .add(round);
         }
         return groups.entrySet().stream()
@@ -36,10 +35,7 @@ public record Judgement(String fault, Expectation expected, long waitedMs, List<
     }
 
     private static Judgement of(Key key, List<RoundResult> rounds) {
-        long medianNanos = (long) Spread.of(
-                        rounds.stream().mapToLong(RoundResult::longestGapNanos).toArray())
-                .median();
-        long waitedMs = medianNanos / NANOS_PER_MS;
+        long waitedMs = TimeUnit.NANOSECONDS.toMillis(RoundResult.medianGapNanos(rounds));
         List<String> differences = rounds.stream()
                 .map(round -> round.first(Stage.ELECTED).isPresent())
                 .distinct()
@@ -53,7 +49,7 @@ public record Judgement(String fault, Expectation expected, long waitedMs, List<
         return differences.isEmpty();
     }
 
-    /** One line for people. */
+    /** One line for the report. */
     public String text() {
         return fault + ": "
                 + (asExpected()

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.PromisedTable;
+import io.regent.lab.ReportText;
+import io.regent.lab.report.JsonRenderer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,37 +15,40 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class ReportTest {
+class BenchReportTest {
     private static final ZooKeeperBaseline.Times BASELINE =
             new ZooKeeperBaseline.Times(250_000_000, 10_500_000_000L, 340_000_000);
+    private static final BenchSettings SETTINGS =
+            new BenchSettings(1_000, 50, 5, 1, 100, 0, Optional.of("1G"), Path.of("/tmp"), false, false);
     private static final Verification.Result RIGHT = new Verification.Result(1_000, 0, "");
+
+    private static List<String> cells(Trial.Result... results) {
+        return ReportText.cells(BenchReport.of(SETTINGS, List.of(), List.of(results)));
+    }
 
     @Test
     void figuresStandBesideEachOtherWithTheirRatioAndWhatZooKeeperTakesAlone() {
-        List<String> lines = new Report(List.of(result("Regent", 1, RIGHT), result("Kafka", 40, RIGHT))).lines();
-        assertThat(lines.get(0)).matches("Medians +Regent +Kafka +Ratio +ZooKeeper alone");
-        assertThat(lines)
-                .anyMatch(line -> line.matches("  all brokers know every partition +900 ms +36.0 s +40.0 +250 ms"));
-        assertThat(lines).anyMatch(line -> line.matches("Resident memory after a takeover +100 MB +4000 MB +40.0"));
-        assertThat(lines).anyMatch(line -> line.matches("One AlterPartition: answered +- +- +-"));
-        assertThat(lines).anyMatch(line -> line.matches("all states read by one getData each +10.5 s +10.5 s"));
-        assertThat(lines)
-                .anyMatch(line -> line.matches("takeover +1.0 ms / 2.0 ms / 3.0 ms +1.0 ms / 2.0 ms / 3.0 ms"));
-        assertThat(lines).contains("Kafka: all 1000 states that brokers received are those in ZooKeeper");
+        assertThat(cells(result("Regent", 1, RIGHT), result("Kafka", 40, RIGHT)))
+                .containsSubsequence(
+                        "Medians|Regent|Kafka|Ratio|ZooKeeper alone",
+                        "all brokers know every partition|900 ms|36.0 s|40.0|250 ms",
+                        "Resident memory after a takeover|100 MB|4,000 MB|40.0",
+                        "One AlterPartition: response received|-|-",
+                        "Read all states with one getData each|10.5 s|10.5 s",
+                        "takeover|1.0 ms / 2.0 ms / 3.0 ms|1.0 ms / 2.0 ms / 3.0 ms",
+                        "Kafka: all 1000 states that brokers received match ZooKeeper");
     }
 
     @Test
     void oneAloneHasNoRatio() {
-        assertThat(new Report(List.of(result("Regent", 1, RIGHT))).lines().get(0))
-                .matches("Medians +Regent +ZooKeeper alone");
+        assertThat(cells(result("Regent", 1, RIGHT))).startsWith("Medians|Regent|ZooKeeper alone");
     }
 
     @Test
     void aSystemThatSentWrongStatesIsNamed() {
-        Verification.Result wrong = new Verification.Result(1_000, 3, "of t-1, broker 2 received nonsense");
-        assertThat(new Report(List.of(result("Kafka", 1, wrong))).lines())
+        assertThat(cells(result("Kafka", 1, new Verification.Result(1_000, 3, "t-1 on broker 2"))))
                 .contains(
-                        "Kafka: WRONG: 3 of 1000 states that brokers received, such as: of t-1, broker 2 received nonsense");
+                        "Kafka: FAILED: 3 of 1000 states that brokers received differ from ZooKeeper, for example: t-1 on broker 2");
     }
 
     @Test
@@ -53,19 +58,9 @@ class ReportTest {
     }
 
     @Test
-    void durationsAreReadable() {
-        assertThat(Report.duration(34_560)).isEqualTo("34.6 s");
-        assertThat(Report.duration(1_234)).isEqualTo("1.23 s");
-        assertThat(Report.duration(123.4)).isEqualTo("123 ms");
-        assertThat(Report.duration(1.26)).isEqualTo("1.3 ms");
-    }
-
-    @Test
-    void allSamplesGoToTheJson() throws IOException {
-        BenchSettings settings =
-                new BenchSettings(1_000, 50, 5, 1, 100, 0, Optional.of("1G"), Path.of("/tmp"), false, false);
-        assertThat(BenchJson.of(settings, List.of("on two cores"), List.of(result("Regent", 1, RIGHT)))
-                        .text())
+    void allSamplesGoToTheJson() {
+        assertThat(JsonRenderer.text(
+                        BenchReport.of(SETTINGS, List.of("on two cores"), List.of(result("Regent", 1, RIGHT)))))
                 .contains("\"partitions\" : 1000", "\"on two cores\"", "\"standbyToldMs\" : [ 800.0, 1000.0, 900.0 ]")
                 .contains("\"residentMb\" : [ 100.0 ]", "\"multiReadsMs\" : 250.0", "\"harnessMs\" : 3");
     }
@@ -78,8 +73,7 @@ class ReportTest {
         }
         Trial.Result result =
                 new Trial.Result("Regent", all, BASELINE, Map.of("takeover", new CpuMeter.Used(1, 2, 3)), RIGHT);
-        BenchSettings settings = new BenchSettings(1, 1, 5, 1, 1, 0, Optional.empty(), Path.of("/tmp"), false, false);
-        assertThat(PromisedTable.fieldsOf(BenchJson.of(settings, List.of("a fact"), List.of(result))))
+        assertThat(PromisedTable.fieldsOf(BenchReport.of(SETTINGS, List.of("a fact"), List.of(result))))
                 .containsAll(PromisedTable.jsonFields("compare controller").toList());
     }
 

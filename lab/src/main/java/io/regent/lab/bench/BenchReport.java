@@ -1,0 +1,131 @@
+package io.regent.lab.bench;
+
+import io.regent.lab.report.Block;
+import io.regent.lab.report.Cell;
+import io.regent.lab.report.Fields;
+import io.regent.lab.report.Numbers;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.Row;
+import io.regent.lab.report.Table;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+
+/** Builds the report of {@code regent compare controller}. Pure. */
+final class BenchReport {
+
+    private static final List<Row<Trial.Result>> BASELINE = List.of(
+            baseline("multiReadsMs", "Read all states in multis of 500", ZooKeeperBaseline.Times::multiReads),
+            baseline("singleReadsMs", "Read all states with one getData each", ZooKeeperBaseline.Times::singleReads),
+            baseline(
+                    "multiWritesMs",
+                    "Write a third of them in checked multis of 500",
+                    ZooKeeperBaseline.Times::multiWrites));
+
+    private BenchReport() {}
+
+    private static Row<Trial.Result> baseline(String key, String label, ToLongFunction<ZooKeeperBaseline.Times> nanos) {
+        return new Row<>(key, label, result -> time(nanos.applyAsLong(result.baseline())));
+    }
+
+    private static Cell time(long nanos) {
+        return Cell.of(Numbers.toMs(nanos), Numbers.precise(Numbers.toMs(nanos)));
+    }
+
+    /** @param results the first one is the baseline for the ratios */
+    static Report of(BenchSettings settings, List<String> facts, List<Trial.Result> results) {
+        List<Block> blocks = List.of(
+                medians(results),
+                Table.of("ZooKeeper alone, in the run of", results, Trial.Result::name, BASELINE),
+                cpuTimes(results),
+                new Block.Lines(results.stream().map(BenchReport::conclusion).toList()));
+        Fields fields = Fields.of("partitions", settings.partitions())
+                .with("partitionsPerTopic", settings.partitionsPerTopic())
+                .with("brokers", settings.brokers())
+                .with("rounds", settings.rounds())
+                .with("created", settings.created())
+                .with("standbyMs", settings.standbyMs())
+                .with("heap", settings.heap().orElse("default"))
+                .with("facts", facts)
+                .with("contestants", results.stream().map(BenchReport::fields).toList());
+        return new Report("", blocks, fields);
+    }
+
+    private static Table medians(List<Trial.Result> results) {
+        List<Figure> shown = Stream.of(Figure.values())
+                .filter(figure -> !figure.isOptional()
+                        || results.stream()
+                                .anyMatch(result -> !result.samples().of(figure).isEmpty()))
+                .toList();
+        Table table =
+                Table.of("Medians", results, Trial.Result::name, rows(shown)).withRatios(Table.Baseline.FIRST_SYSTEM);
+        List<Cell> alone = shown.stream()
+                .map(figure -> zooKeeperAlone(figure, results.getFirst().baseline()))
+                .toList();
+        return table.withColumn(table.headings().size(), "ZooKeeper alone", alone);
+    }
+
+    private static List<Row<Trial.Result>> rows(List<Figure> figures) {
+        return figures.stream()
+                .map(figure -> new Row<Trial.Result>(
+                        figure.jsonName(),
+                        figure.label(),
+                        result -> Cell.median(result.samples().of(figure), figure::format)))
+                .toList();
+    }
+
+    /** The time that ZooKeeper alone needs for the reads of a takeover or the writes of an election. */
+    private static Cell zooKeeperAlone(Figure figure, ZooKeeperBaseline.Times baseline) {
+        return switch (figure) {
+            case COLD_ALL_SENT, STANDBY_ALL_SENT -> time(baseline.multiReads());
+            case DEATH_LEADERS -> time(baseline.multiWrites());
+            default -> Cell.text("");
+        };
+    }
+
+    /** On a busy machine CPU time is a better measure than elapsed time. */
+    private static Table cpuTimes(List<Trial.Result> results) {
+        List<Row<Trial.Result>> rows = cpuRows(results.getFirst());
+        return Table.of("CPU time until idle: controller / ZooKeeper / harness", results, Trial.Result::name, rows);
+    }
+
+    private static List<Row<Trial.Result>> cpuRows(Trial.Result measured) {
+        return measured.processorTimes().keySet().stream()
+                .map(step -> new Row<Trial.Result>(
+                        step, step, result -> cell(result.processorTimes().get(step))))
+                .toList();
+    }
+
+    private static Cell cell(CpuMeter.Used used) {
+        return Cell.of(
+                Fields.of("controllerMs", used.controllerMs())
+                        .with("zooKeeperMs", used.zooKeeperMs())
+                        .with("harnessMs", used.harnessMs()),
+                DoubleStream.of((double) used.controllerMs(), (double) used.zooKeeperMs(), (double) used.harnessMs())
+                        .mapToObj(Numbers::precise)
+                        .collect(Collectors.joining(" / ")));
+    }
+
+    private static String conclusion(Trial.Result result) {
+        Verification.Result verified = result.verification();
+        return verified.passed()
+                ? result.name() + ": all " + verified.checked() + " states that brokers received match ZooKeeper"
+                : result.name() + ": FAILED: " + verified.wrong() + " of " + verified.checked()
+                        + " states that brokers received differ from ZooKeeper, for example: " + verified.firstWrong();
+    }
+
+    private static Fields fields(Trial.Result result) {
+        Verification.Result verified = result.verification();
+        return Fields.of("name", result.name())
+                .with("figures", Fields.NONE.withRows(result, rows(List.of(Figure.values()))))
+                .with("zooKeeperAlone", Fields.NONE.withRows(result, BASELINE))
+                .with("processorTimes", Fields.NONE.withRows(result, cpuRows(result)))
+                .with(
+                        "verification",
+                        Fields.of("checked", verified.checked())
+                                .with("wrong", verified.wrong())
+                                .with("firstWrong", verified.firstWrong()));
+    }
+}

@@ -1,0 +1,204 @@
+package io.regent.lab.drill.report;
+
+import static io.regent.lab.report.Html.tag;
+
+import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.transfer.TransferFigure;
+import io.regent.lab.drill.transfer.TransferLoad;
+import io.regent.lab.drill.transfer.TransferVerdict;
+import io.regent.lab.report.Block;
+import io.regent.lab.report.Cell;
+import io.regent.lab.report.Fields;
+import io.regent.lab.report.Html;
+import io.regent.lab.report.HtmlRenderer;
+import io.regent.lab.report.Numbers;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.Row;
+import io.regent.lab.report.Table;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Builds the report of {@code regent drill}, and the parts of it that comparisons include. Pure. */
+public final class DrillReport {
+
+    private static final List<Row<DrillResult>> WAITS = List.of(
+            new Row<>("longestGapMs", "Longest wait for a write", drill -> time(drill.longestGapNanos())),
+            new Row<>("medianGapMs", "Longest wait, median of the rounds", drill -> time(drill.medianGapNanos())));
+
+    private static final List<Row<DrillResult>> RECORDS = List.of(
+            count("acknowledged", "Records acknowledged", Verdict::acknowledged, false),
+            new Row<>("consumed", "Records consumed by the group", drill -> Cell.count(drill.consumed())),
+            count(
+                    "unknown",
+                    "Records not acknowledged",
+                    verdict -> verdict.unknown().total(),
+                    false),
+            count(
+                    "unknownPresent",
+                    "Not acknowledged, but in the log",
+                    verdict -> verdict.unknown().present(),
+                    false),
+            count("lost", "Records lost", Verdict::lost, true),
+            count("lostByAllReplicas", "Lost by all replicas in a power cut", Verdict::lostByAllReplicas, false),
+            count("duplicated", "Records duplicated", Verdict::duplicated, true),
+            count("reordered", "Records reordered", Verdict::reordered, true),
+            count("foreign", "Records not written by this drill", Verdict::foreign, true));
+
+    static final List<Row<DrillResult>> TRANSACTIONS = Stream.of(TransferFigure.values())
+            .map(figure -> new Row<DrillResult>(
+                    figure.field(),
+                    figure.label(),
+                    drill -> Cell.count(drill.transfers().orElseThrow().get(figure), figure.mustBeZero())))
+            .toList();
+
+    private DrillReport() {}
+
+    private static Cell time(long nanos) {
+        return Cell.of(Numbers.toMs(nanos), Numbers.ms(TimeUnit.NANOSECONDS.toMillis(nanos)));
+    }
+
+    private static Row<DrillResult> count(String key, String label, ToLongFunction<Verdict> count, boolean mustBeZero) {
+        return new Row<>(key, label, drill -> Cell.count(count.applyAsLong(drill.verdict()), mustBeZero));
+    }
+
+    /** The last line of its text is the drill's conclusion. */
+    public static Report of(DrillResult drill) {
+        List<RoundResult> rounds = drill.rounds();
+        List<String> lost = drill.verdict().lostSamples();
+        List<String> alarms = lost.isEmpty() ? List.of() : List.of("Lost records include: " + String.join(", ", lost));
+        List<Block> blocks = new ArrayList<>();
+        blocks.add(new Block.Headline(verdict(drill), facts(drill), alarms));
+        blocks.add(worstRound(rounds));
+        if (rounds.size() > 1) {
+            blocks.add(Block.drawn("rounds", "Each round, with its longest wait", () -> RoundHtml.folded(rounds)));
+        }
+        blocks.add(Block.drawn("expected", "Expected and observed", () -> expectations(drill)));
+        blocks.add(new Block.Lines(DrillText.gapBars(drill.longestGapsNanos())));
+        blocks.add(Block.section(
+                "figures",
+                "Figures",
+                new Block.Drawing(() -> tag(
+                        "p.soft",
+                        drill.cluster() + ", topic " + drill.workload().topic())),
+                Table.of(drill, Stream.concat(WAITS.stream(), RECORDS.stream()).toList()),
+                new Block.Lines(alarms)));
+        drill.transfers().ifPresent(transfers -> blocks.add(transactions(drill, transfers)));
+        blocks.add(new Block.Lines(
+                Stream.concat(drill.judgements().stream().map(Judgement::text), Stream.of(DrillText.conclusion(drill)))
+                        .toList()));
+        String faults = rounds.stream().map(RoundResult::fault).distinct().collect(Collectors.joining(", "));
+        return new Report("Failover drill · " + faults, List.copyOf(blocks), fields(drill));
+    }
+
+    private static List<?> verdict(DrillResult drill) {
+        String conclusion = DrillText.conclusion(drill);
+        if (!drill.unharmed()) {
+            return List.of(tag("b", conclusion));
+        }
+        Html wait = tag("b", Numbers.duration(TimeUnit.NANOSECONDS.toMillis(drill.longestGapNanos())));
+        return drill.asExpected()
+                ? List.of("No partition waited longer than ", wait, " for a write. ", tag("span", conclusion))
+                : List.of("A partition waited ", wait, " for a write. ", tag("b", conclusion));
+    }
+
+    /** The size of the cluster and of the load. */
+    public static List<String> facts(DrillResult drill) {
+        Workload load = drill.workload();
+        return List.of(
+                Numbers.count(drill.rounds().getFirst().brokers().size(), "broker") + ", "
+                        + Numbers.count(load.partitions(), "partition") + ", "
+                        + Numbers.count(load.replicationFactor(), "replica"),
+                "min.insync.replicas " + load.minInsyncReplicas(),
+                Numbers.count(load.recordsPerSecond()) + " records/s, acks=all"
+                        + (load.transactions() ? ", and transactions" : ""));
+    }
+
+    private static Block worstRound(List<RoundResult> rounds) {
+        RoundResult worst = Collections.max(
+                rounds,
+                Comparator.comparing((RoundResult round) -> !round.recovered())
+                        .thenComparingLong(RoundResult::longestGapNanos));
+        return Block.drawn(
+                "story",
+                rounds.size() == 1 ? "What happened" : "What happened in the worst of " + rounds.size() + " rounds",
+                () -> List.of(tag("p.soft", worst.title()), RoundHtml.failover(worst), RoundHtml.aftermath(worst)));
+    }
+
+    /** For each kind of fault: what should have happened, why, and what did. */
+    public static Html expectations(DrillResult drill) {
+        List<List<Cell>> rows = drill.judgements().stream()
+                .map(judgement -> List.of(
+                        Cell.text(judgement.fault()),
+                        Cell.text(judgement.expected().text()),
+                        Cell.text(judgement.expected().rule()),
+                        Cell.checked(judgement.asExpected(), observed(judgement))))
+                .toList();
+        boolean medians = drill.rounds().size() > rows.size();
+        return tag(
+                "div.expectations",
+                HtmlRenderer.table(new Table(List.of("Fault", "Expected", "Reason", "Observed"), rows)),
+                medians ? tag("p.key", "Several rounds of the same fault are judged by their median.") : "");
+    }
+
+    private static String observed(Judgement judgement) {
+        return judgement.asExpected()
+                ? "as expected: " + Numbers.ms(judgement.waitedMs())
+                : "not as expected: " + String.join(", and ", judgement.differences());
+    }
+
+    private static Block transactions(DrillResult drill, TransferVerdict verdict) {
+        return Block.section(
+                "transactions",
+                "Transactions",
+                new Block.Drawing(() -> List.of(
+                        tag("p.soft", TransferLoad.DESCRIPTION + "."),
+                        tag(verdict.passed() ? "p.passed" : "p.troubled", verdict.text()))),
+                Table.of(drill, TRANSACTIONS),
+                new Block.Lines(List.of(verdict.text())));
+    }
+
+    /** The drill's JSON, with times in milliseconds. */
+    public static Fields fields(DrillResult drill) {
+        return Fields.of("cluster", drill.cluster())
+                .with("workload", fields(drill.workload()))
+                .withRows(drill, WAITS)
+                .with(
+                        "longestGapMsByPartition",
+                        drill.longestGapsNanos().stream().map(Numbers::toMs).toList())
+                .withRows(drill, RECORDS)
+                .with("passed", drill.passed())
+                .with("rounds", drill.rounds().stream().map(RoundResult::fields).toList())
+                .with(
+                        "faults",
+                        drill.judgements().stream().map(DrillReport::fields).toList())
+                .with(
+                        "transactions",
+                        drill.transfers()
+                                .map(transfers -> Fields.NONE
+                                        .withRows(drill, TRANSACTIONS)
+                                        .with("passed", transfers.passed())));
+    }
+
+    private static Fields fields(Workload workload) {
+        return Fields.of("topic", workload.topic())
+                .with("partitions", workload.partitions())
+                .with("replicationFactor", workload.replicationFactor())
+                .with("minInsyncReplicas", workload.minInsyncReplicas())
+                .with("recordsPerSecond", workload.recordsPerSecond());
+    }
+
+    private static Fields fields(Judgement judgement) {
+        return Fields.of("fault", judgement.fault())
+                .with("expected", judgement.expected().text())
+                .with("rule", judgement.expected().rule())
+                .with("waitedMs", judgement.waitedMs())
+                .with("differences", judgement.differences());
+    }
+}

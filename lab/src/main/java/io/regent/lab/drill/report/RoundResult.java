@@ -1,0 +1,99 @@
+package io.regent.lab.drill.report;
+
+import io.regent.cli.node.ActiveController;
+import io.regent.lab.drill.fault.Expectation;
+import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Gap;
+import io.regent.lab.drill.system.BrokerAddress;
+import io.regent.lab.report.Fields;
+import io.regent.lab.report.Numbers;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * The result of one fault.
+ *
+ * @param fault its name
+ * @param title its heading
+ * @param brokers the ids of the brokers that were live before it
+ * @param expected what should have happened
+ * @param victim the broker that it hit
+ * @param controllerBefore the active controller before it
+ * @param interrupted the partitions that the victim led
+ * @param moments the timeline, in chronological order
+ * @param gaps for each partition its longest gaps, in times since the fault
+ * @param recovered whether every partition accepted writes again in time, and the victim rejoined the ISR
+ */
+public record RoundResult(
+        String fault,
+        String title,
+        List<Integer> brokers,
+        Expectation expected,
+        BrokerAddress victim,
+        ActiveController controllerBefore,
+        List<Integer> interrupted,
+        List<Moment> moments,
+        List<List<Gap>> gaps,
+        boolean recovered) {
+    /** For each partition, the longest time between two acknowledged writes. */
+    public List<Long> longestGapsNanos() {
+        return gaps.stream()
+                .map(ofPartition ->
+                        ofPartition.stream().mapToLong(Gap::nanos).max().orElse(0))
+                .toList();
+    }
+
+    public long longestGapMs() {
+        return TimeUnit.NANOSECONDS.toMillis(longestGapNanos());
+    }
+
+    public long longestGapNanos() {
+        return longestGapsNanos().stream().mapToLong(Long::longValue).max().orElse(0);
+    }
+
+    /** The median of these rounds' longest gaps. */
+    static long medianGapNanos(List<RoundResult> rounds) {
+        return (long)
+                Numbers.median(rounds.stream().map(RoundResult::longestGapNanos).toList())
+                        .orElse(0);
+    }
+
+    /** The time from the fault until the stage was first reached, in nanoseconds; empty if it was not reached. */
+    public Optional<Long> first(Stage stage) {
+        return moments.stream()
+                .filter(moment -> moment.stage() == stage)
+                .map(Moment::afterNanos)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** The round's JSON, with times in milliseconds. */
+    Fields fields() {
+        List<Fields> allGaps = IntStream.range(0, gaps.size())
+                .boxed()
+                .flatMap(partition -> gaps.get(partition).stream().map(gap -> fields(partition, gap)))
+                .toList();
+        return Fields.of("fault", fault)
+                .with("title", title)
+                .with("brokers", brokers)
+                .with("controllerBefore", controllerBefore.brokerId())
+                .with("victim", victim.id())
+                .with("victimRuled", controllerBefore.brokerId() == victim.id())
+                .with("controllerEpochBefore", controllerBefore.epoch())
+                .with("interruptedPartitions", interrupted)
+                .with(
+                        "longestGapMsByPartition",
+                        longestGapsNanos().stream().map(Numbers::toMs).toList())
+                .with("gaps", allGaps)
+                .with("recovered", recovered)
+                .with("timeline", moments.stream().map(Moment::fields).toList());
+    }
+
+    private static Fields fields(int partition, Gap gap) {
+        return Fields.of("partition", partition)
+                .with("fromMs", Numbers.toMs(gap.fromNanos()))
+                .with("toMs", Numbers.toMs(gap.toNanos()));
+    }
+}

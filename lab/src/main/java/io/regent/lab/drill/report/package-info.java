@@ -1,0 +1,2 @@
+/** The results of drills, and the reports that are built from them. */
+package io.regent.lab.drill.report;

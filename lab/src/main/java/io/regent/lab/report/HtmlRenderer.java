@@ -61,7 +61,7 @@ public final class HtmlRenderer {
                         "div.cards.texts",
                         cards.cards().stream().map(HtmlRenderer::card).toList());
             case Block.Drawing drawing -> drawing.html().get();
-            case Block.Lines _ -> "";
+            case Block.Lines ignored -> "";
             case Table table -> table(table);
         };
     }

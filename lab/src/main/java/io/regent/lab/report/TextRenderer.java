@@ -24,7 +24,8 @@ public final class TextRenderer {
 
     private static List<String> lines(Block block, List<Block> siblings) {
         return switch (block) {
-            case Block.Headline _, Block.Drawing _ -> List.of();
+            case Block.Headline ignored -> List.of();
+            case Block.Drawing ignored -> List.of();
             case Block.Lines lines -> lines.lines();
             case Block.Section section -> headed(section.heading(), lines(section.blocks()));
             case Block.Notes notes -> bullets(notes.items());

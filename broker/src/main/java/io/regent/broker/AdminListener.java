@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import io.regent.broker.lifecycle.ShutdownStack;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;

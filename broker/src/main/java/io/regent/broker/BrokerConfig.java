@@ -232,12 +232,7 @@ public final class BrokerConfig extends AbstractConfig {
 
     /** The log directories as written in the configuration, each once. */
     public List<Path> logDirs() {
-        return LogDirList.parse(logDirsText(), Path.of(""));
-    }
-
-    private String logDirsText() {
-        String dirs = getString(ServerLogConfigs.LOG_DIRS_CONFIG);
-        return dirs == null ? getString(ServerLogConfigs.LOG_DIR_CONFIG) : dirs;
+        return LogDirList.of(this);
     }
 
     public String zookeeperConnect() {

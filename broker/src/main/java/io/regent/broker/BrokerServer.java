@@ -1,5 +1,7 @@
 package io.regent.broker;
 
+import io.regent.broker.lifecycle.ShutdownStack;
+import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.Endpoint;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.metadata.BrokerState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,23 +28,24 @@ public final class BrokerServer {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerServer.class);
 
     /** The limit for closing a broker that cannot continue, since a disk that hangs must not keep the process alive. */
-    private static final Duration END_WAIT = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final BrokerConfig config;
-    private final BrokerAssembly assembly;
-    private final ShutdownStack parts = new ShutdownStack();
-    private final EssentialThreads threads = new EssentialThreads("broker");
-    private final CompletableFuture<String> cannotContinue = new CompletableFuture<>();
+    private final BrokerAssembly.Running running;
+    private final ShutdownStack parts;
+    private final EssentialThreads threads;
     private final AtomicBoolean stopping = new AtomicBoolean();
-    private final CountDownLatch startEnded = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
 
     /** Null while there is none, so that setting it needs no memory. */
     private volatile String failure;
 
-    private BrokerServer(BrokerConfig config) {
+    private BrokerServer(
+            BrokerConfig config, BrokerAssembly.Running running, ShutdownStack parts, EssentialThreads threads) {
         this.config = config;
-        this.assembly = new BrokerAssembly(config, parts, cannotContinue::complete);
+        this.running = running;
+        this.parts = parts;
+        this.threads = threads;
     }
 
     /**
@@ -61,43 +65,56 @@ public final class BrokerServer {
      */
     public static BrokerServer start(BrokerConfig config, Consumer<String> onThreadDeath) {
         long startNs = System.nanoTime();
-        BrokerServer server = new BrokerServer(config);
-        server.threads.startWatching(reason -> {
+        EssentialThreads threads = new EssentialThreads("broker");
+        // Empty if the start fails, which closes the parts itself.
+        CompletableFuture<Optional<BrokerServer>> started = new CompletableFuture<>();
+        threads.startWatching(reason -> {
             try {
                 onThreadDeath.accept(reason);
             } finally {
-                server.endOnceStarted(reason);
+                // No lambda here: linking one needs memory.
+                if (started.join().isPresent()) {
+                    started.join().get().fail(reason);
+                }
             }
         });
-        server.startParts();
-        LOG.info(
-                "{} serves {} after {} ms",
-                server.title(),
-                server.listeners(),
-                (System.nanoTime() - startNs) / 1_000_000);
-        var unused = server.cannotContinue.thenAccept(
-                reason -> Thread.ofPlatform().daemon().name("broker-end").start(() -> server.end(reason)));
-        return server;
+        CompletableFuture<String> cannotContinue = new CompletableFuture<>();
+        try {
+            BrokerServer server = startParts(config, threads, cannotContinue);
+            started.complete(Optional.of(server));
+            LOG.info(
+                    "{} serves {} after {} ms",
+                    server.title(),
+                    server.listeners(),
+                    (System.nanoTime() - startNs) / 1_000_000);
+            var unused = cannotContinue.thenAccept(
+                    reason -> Thread.ofPlatform().daemon().name("broker-end").start(() -> server.fail(reason)));
+            return server;
+        } finally {
+            started.complete(Optional.empty());
+        }
     }
 
-    private void startParts() {
+    private static BrokerServer startParts(
+            BrokerConfig config, EssentialThreads threads, CompletableFuture<String> cannotContinue) {
+        ShutdownStack parts = new ShutdownStack();
         try {
-            threads.runInside(assembly::start);
+            BrokerAssembly assembly = new BrokerAssembly(config, parts, cannotContinue::complete);
+            CompletableFuture<BrokerAssembly.Running> running = new CompletableFuture<>();
+            threads.runInside(() -> running.complete(assembly.start()));
             if (cannotContinue.isDone()) {
                 throw new StartupException(cannotContinue.join());
             }
+            return new BrokerServer(config, running.resultNow(), parts, threads);
         } catch (RuntimeException | Error e) {
-            stopping.set(true);
             var unused = threads.stopWatching();
             parts.closeAll();
             throw StartupException.of(e);
-        } finally {
-            startEnded.countDown();
         }
     }
 
     public int brokerId() {
-        return assembly.brokerId();
+        return running.registration().id();
     }
 
     /** A title for people: the node's id and its role in the cluster. */
@@ -107,24 +124,28 @@ public final class BrokerServer {
                     + (config.controllerPreferred() ? " (preferred; stores nothing)" : " (stores nothing)");
         }
         if (!config.hasControllerRole()) {
-            return "Broker " + brokerId() + " (never rules)";
+            return "Broker " + brokerId() + " (broker role only)";
         }
         return "Broker " + brokerId() + (config.controllerPreferred() ? " (preferred controller)" : "");
     }
 
     /** The addresses for clients, as {@code LISTENER://host:port}. */
     public List<String> listeners() {
-        return assembly.endpoints().stream().map(Endpoint::connectionString).toList();
+        return running.registration().endpoints().stream()
+                .map(Endpoint::connectionString)
+                .toList();
     }
 
     /** The id of the active controller, as {@code /controller} has it; empty while there is none. */
     public OptionalInt controllerId() {
-        return assembly.controllerId();
+        return running.controller().controllerId();
     }
 
     /** The ids of all live brokers, as the controller last announced them. */
     public Set<Integer> liveBrokerIds() {
-        return assembly.liveBrokerIds();
+        return running.metadata().current().aliveBrokers().stream()
+                .map(BrokerMetadata::id)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /**
@@ -137,12 +158,12 @@ public final class BrokerServer {
             return;
         }
         try {
-            assembly.resume();
+            running.faults().resume();
             if (config.hasBrokerRole() && config.controlledShutdownEnable()) {
-                assembly.metrics().become(BrokerState.PENDING_CONTROLLED_SHUTDOWN);
-                assembly.controlledShutdown().run();
+                running.metrics().become(BrokerState.PENDING_CONTROLLED_SHUTDOWN);
+                running.controlledShutdown().run();
             }
-            assembly.metrics().become(BrokerState.SHUTTING_DOWN);
+            running.metrics().become(BrokerState.SHUTTING_DOWN);
             closeParts();
             LOG.info("{} has shut down", title());
         } finally {
@@ -162,8 +183,7 @@ public final class BrokerServer {
         }
         try {
             var unused = threads.stopWatching();
-            assembly.resume();
-            assembly.cutOff();
+            running.faults().cutOff();
             parts.closeAll();
             LOG.info("{} was killed", title());
         } finally {
@@ -176,12 +196,12 @@ public final class BrokerServer {
      * and the ZooKeeper session expires in time. Ends with {@link #resume}, {@link #shutdown} or {@link #kill}. For tests.
      */
     public void hang() {
-        assembly.hang();
+        running.faults().hang();
     }
 
     /** Ends a {@link #hang}, as SIGCONT does. Does nothing if the broker does not hang. */
     public void resume() {
-        assembly.resume();
+        running.faults().resume();
     }
 
     /** After the death of a thread, the parts' state is unknown: they are cut off as by {@link #kill}, and the logs stay unclean. */
@@ -189,33 +209,23 @@ public final class BrokerServer {
         Optional<String> death = threads.stopWatching();
         if (death.isPresent()) {
             failure = death.get();
-            assembly.resume();
-            assembly.cutOff();
+            running.faults().cutOff();
         }
         parts.closeAll();
     }
 
-    private void endOnceStarted(String reason) {
-        try {
-            startEnded.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        end(reason);
-    }
-
     /** Stops a broker that cannot continue. There is no controlled shutdown: other brokers should take over at once. */
-    private void end(String reason) {
+    private void fail(String reason) {
         if (!stopping.compareAndSet(false, true)) {
             return;
         }
         failure = reason;
         try {
-            assembly.metrics().become(BrokerState.SHUTTING_DOWN);
+            running.metrics().become(BrokerState.SHUTTING_DOWN);
             Thread closing = Thread.ofPlatform().daemon().name("broker-close").start(this::closeParts);
             LOG.error("{} ends: {}", title(), reason);
-            if (!closing.join(END_WAIT)) {
-                LOG.warn("Not all parts of {} ended within {} s", title(), END_WAIT.toSeconds());
+            if (!closing.join(CLOSE_TIMEOUT)) {
+                LOG.warn("Not all parts of {} ended within {} s", title(), CLOSE_TIMEOUT.toSeconds());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

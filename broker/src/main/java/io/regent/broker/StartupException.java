@@ -1,7 +1,6 @@
 package io.regent.broker;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.protocol.Errors;
 
 /** A broker could not start. The message gives the reason in one line, for the user. */
 public final class StartupException extends RuntimeException {
@@ -15,11 +14,7 @@ public final class StartupException extends RuntimeException {
 
     /** Unwraps the cause of a failed start. A {@code StartupException} is returned as it is. */
     public static StartupException of(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Errors.maybeUnwrapException(failure);
         if (cause instanceof StartupException startup) {
             return startup;
         }

@@ -153,7 +153,7 @@ class BrokerConfigTest {
         BrokerConfig config = with("log.dirs", dirs);
         List<Path> named = config.logDirs();
         assertThat(named).extracting(Path::normalize).containsExactly(Path.of("/a"), Path.of("/b"));
-        assertThat(BrokerAssembly.logSettings(config).logDirs())
+        assertThat(PartSettings.logs(config, config).logDirs())
                 .extracting(File::toPath)
                 .isEqualTo(named);
     }

@@ -155,7 +155,7 @@ class ControllerOnlyTest {
         try (Admin admin = TestCluster.admin(broker)) {
             awaitController(admin, CONTROLLER);
         }
-        assertThat(broker.title()).isEqualTo("Broker 1 (never rules)");
+        assertThat(broker.title()).isEqualTo("Broker 1 (broker role only)");
         // While there is still a controller to ask for a controlled shutdown.
         broker.shutdown();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.api.BrokerApis;
 import io.regent.broker.config.ConfigLayers;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
@@ -144,7 +145,7 @@ class EveryKeyTest {
     }
 
     private static void change(BrokerServer broker, BrokerConfig next) throws ReflectiveOperationException {
-        Object dynamic = field(BrokerAssembly.class, "dynamicConfig", field(BrokerServer.class, "assembly", broker));
+        Object dynamic = BrokerParts.field(BrokerParts.find(broker, BrokerApis.class), "dynamicConfig");
         readOf(next).clear();
         for (Object listener : (List<?>) field(DynamicConfig.class, "listeners", dynamic)) {
             ((DynamicConfig.Listener) listener)

@@ -46,7 +46,17 @@ class LayersTest {
                         "io.regent.broker.api.group",
                         "io.regent.broker.api.txn",
                         "io.regent.broker.api",
+                        "io.regent.broker.cluster",
+                        "io.regent.broker.lifecycle",
                         "io.regent.broker")
+                // Programs that embed a broker and admin endpoints are compiled against these names.
+                .countingAsPartOf(
+                        "io.regent.broker.config",
+                        BrokerConfig.class,
+                        ListenerConfig.class,
+                        RegentConfigs.class,
+                        StartupException.class)
+                .countingAsPartOf("io.regent.broker.cluster", BrokerInsight.class)
                 .check(classes);
     }
 
@@ -55,7 +65,7 @@ class LayersTest {
             .that()
             .resideInAPackage("io.regent.broker..")
             .and()
-            .resideOutsideOfPackage("io.regent.broker")
+            .resideOutsideOfPackages("io.regent.broker", "io.regent.broker.cluster", "io.regent.broker.lifecycle")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

@@ -8,7 +8,6 @@ import io.regent.broker.network.TestClient;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,8 +162,8 @@ class StalledDiskTest {
                     "socket.listen.backlog.size",
                     "4096")));
             while (System.in.read() >= 0) {
-                LogManager logs = (LogManager) field(field(broker, "assembly"), "logs");
-                synchronized (field(logs.getLog(PARTITION).orElseThrow(), "lock")) {
+                LogManager logs = BrokerParts.find(broker, LogManager.class);
+                synchronized (BrokerParts.field(logs.getLog(PARTITION).orElseThrow(), "lock")) {
                     System.out.println(STALLED);
                     Thread.sleep(STALL);
                     System.gc();
@@ -175,12 +174,6 @@ class StalledDiskTest {
                 }
             }
             Runtime.getRuntime().halt(0);
-        }
-
-        private static Object field(Object owner, String name) throws ReflectiveOperationException {
-            Field field = owner.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(owner);
         }
     }
 }

@@ -1,17 +1,24 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.ListenerConfig;
 import io.regent.broker.StartupException;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
+import io.regent.metadata.znode.BrokerZnode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.server.config.ServerConfigs;
 
-/** Determines the broker id. Called once, by the thread that starts the broker; may block on ZooKeeper. */
+/** Determines the id and the endpoints that a broker registers. Called once, by the thread that starts the broker; may block on ZooKeeper. */
 public final class BrokerIdentity {
     private BrokerIdentity() {}
 
@@ -32,7 +39,7 @@ public final class BrokerIdentity {
             throw new StartupException(ServerConfigs.BROKER_ID_CONFIG + " is not set, and "
                     + ServerConfigs.BROKER_ID_GENERATION_ENABLE_CONFIG + " is false");
         }
-        return ClusterAccess.wait(znodes.generateBrokerId(config.reservedBrokerMaxId()));
+        return StartupCalls.await(znodes.generateBrokerId(config.reservedBrokerMaxId()));
     }
 
     private static OptionalInt stored(BrokerConfig config) {
@@ -42,5 +49,26 @@ public final class BrokerIdentity {
         } catch (IOException e) {
             throw new StartupException("the broker id in a log directory cannot be read: " + e.getMessage());
         }
+    }
+
+    /** @param boundPort returns the port to which a listener is bound, which replaces an advertised port 0 */
+    public static BrokerRegistration registration(
+            int brokerId, BrokerConfig config, ToIntFunction<ListenerName> boundPort) {
+        List<Endpoint> endpoints = config.advertisedListeners().stream()
+                .map(advertised -> {
+                    ListenerName name = ListenerConfig.nameOf(advertised);
+                    int port = advertised.port() == 0 ? boundPort.applyAsInt(name) : advertised.port();
+                    return new Endpoint(name.value(), advertised.securityProtocol().name, advertised.host(), port);
+                })
+                .toList();
+        return new BrokerRegistration(
+                brokerId,
+                -1,
+                endpoints,
+                config.rack(),
+                Integer.getInteger("com.sun.management.jmxremote.port", -1),
+                Map.of(),
+                System.currentTimeMillis(),
+                BrokerZnode.CURRENT_VERSION);
     }
 }

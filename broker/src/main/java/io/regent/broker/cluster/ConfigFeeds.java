@@ -22,14 +22,16 @@ public final class ConfigFeeds {
     /** How often configuration that could not be read is read again. */
     private static final long RETRY_MS = 5_000;
 
-    private final ClusterAccess cluster;
+    private final ClusterConnection cluster;
+    private final InitialState initial;
     private final VersionedConfigReader reads;
     private final ConfigReader reader;
     private final List<EntityConfigCache> feeds = new ArrayList<>();
 
     /** @param executor runs the updates one after the other */
-    public ConfigFeeds(ClusterAccess cluster, Executor executor) {
+    public ConfigFeeds(ClusterConnection cluster, InitialState initial, Executor executor) {
         this.cluster = cluster;
+        this.initial = initial;
         this.reads = new VersionedConfigReader(cluster.session(), cluster.clusterId());
         this.reader = ConfigReader.of(reads, executor);
     }
@@ -37,10 +39,10 @@ public final class ConfigFeeds {
     /** Applies dynamic configuration of this broker and of all brokers, now and after each change. */
     public void brokerSettings(int brokerId, DynamicConfig config) {
         Map<String, Map<String, String>> stored = new HashMap<>();
-        cluster.brokerConfigs().forEach((name, found) -> stored.put(name, found.overrides()));
+        initial.brokerConfigs().forEach((name, found) -> stored.put(name, found.overrides()));
         EntityConfigCache feed =
                 new EntityConfigCache(EntityType.BROKERS, reader, new BrokerConfigFeed(brokerId, config, stored));
-        feed.add(cluster.brokerConfigs());
+        feed.add(initial.brokerConfigs());
         feeds.add(feed);
     }
 
@@ -54,12 +56,12 @@ public final class ConfigFeeds {
 
     public TopicConfigFeed topicSettings(LogManager logs) {
         TopicConfigFeed topics = new TopicConfigFeed(ConfigReader.of(reads, Runnable::run), reader, logs);
-        topics.cache().add(cluster.topicConfigs());
+        topics.cache().add(initial.topicConfigs());
         feeds.add(topics.cache());
         return topics;
     }
 
-    /** Starts to watch for changes. Those since {@link ClusterAccess#open} are still reported. */
+    /** Starts to watch for changes. Those since {@link InitialState#read} are still reported. */
     public void start(Scheduler scheduler) {
         feeds.forEach(EntityConfigCache::retry);
         new ConfigChangeWatcher(cluster.session(), entity -> feeds.forEach(feed -> feed.changed(entity))).start();

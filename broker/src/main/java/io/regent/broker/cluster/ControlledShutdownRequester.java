@@ -53,24 +53,22 @@ public final class ControlledShutdownRequester {
         this.zookeeperConnected = zookeeperConnected;
     }
 
-    /** Whether all leaders were moved away. */
-    public boolean run() {
-        int tries = config.controlledShutdownMaxRetries();
-        for (int left = tries; left > 0; left--) {
+    public void run() {
+        int attempts = config.controlledShutdownMaxRetries();
+        for (int left = attempts; left > 0; left--) {
             if (!zookeeperConnected.getAsBoolean()) {
-                LOG.warn("No controlled shutdown: without ZooKeeper no leader can be moved away");
-                return false;
+                LOG.warn("Skipping the controlled shutdown: ZooKeeper is unreachable, so no leader can be moved");
+                return;
             }
             if (attempt()) {
                 pause(HANDOVER_MS);
-                return true;
+                return;
             }
             if (left > 1 && zookeeperConnected.getAsBoolean() && !pause(config.controlledShutdownRetryBackoffMs())) {
-                return false;
+                return;
             }
         }
-        LOG.warn("Not all leaders were moved away in {} tries; shutting down all the same", tries);
-        return false;
+        LOG.warn("Controlled shutdown did not move all leaders in {} attempts; shutting down anyway", attempts);
     }
 
     private boolean attempt() {

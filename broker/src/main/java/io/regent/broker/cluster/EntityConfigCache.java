@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -162,10 +162,9 @@ final class EntityConfigCache {
     }
 
     private void warnOfFailure(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        warn("The configuration in " + type.parent() + " cannot be read now, what was known stays in force: "
-                + cause.getMessage());
+        warn("Cannot read the configuration in " + type.parent() + ": "
+                + Errors.maybeUnwrapException(failure).getMessage()
+                + ". The last known configuration stays in force, and the read is retried");
     }
 
     private void warnOfMissing(Set<String> missing) {

@@ -1,6 +1,7 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerInsight;
+import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
 import io.regent.controller.zk.registry.ClusterZnodes;
@@ -10,11 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** What this node knows of the controller, from its own one and from ZooKeeper. Any thread. */
-public record KnownController(LocalControllerNode node, ClusterZnodes znodes)
-        implements BrokerInsight.ControllerInsight {
+record KnownController(ControllerNode node, ClusterZnodes znodes) implements BrokerInsight.ControllerInsight {
     @Override
     public int epoch() {
-        return node.knownEpoch();
+        return node.knownControllerEpoch();
     }
 
     @Override

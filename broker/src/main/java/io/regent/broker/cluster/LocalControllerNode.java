@@ -1,6 +1,7 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.BrokerInsight;
 import io.regent.broker.RegentConfigs;
 import io.regent.broker.StartupException;
 import io.regent.broker.api.controller.LocalController;
@@ -17,26 +18,22 @@ import io.regent.controller.link.SimulatedTakeover;
 import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NodeSettings;
-import io.regent.controller.loop.NoticedDeath;
-import io.regent.controller.loop.PastTerm;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.LinkSettings;
-import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.FinalizedFeatures;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.common.MetadataVersion;
 
@@ -61,7 +58,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
      * @param warmUp compiles what a takeover runs; empty on a node that never becomes the controller
      * @param self this broker on the inter-broker listener, which it knows before the controller has announced it
      */
-    LocalControllerNode(
+    private LocalControllerNode(
             ControllerNode node,
             Consumer<Runnable> networkThreads,
             Optional<JitWarmUp> warmUp,
@@ -81,15 +78,15 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
      *
      * @param registration this node, as it will announce itself
      */
-    public static LocalControllerNode make(
+    public static LocalControllerNode create(
             BrokerConfig config,
-            ZkSession session,
+            ClusterConnection cluster,
             NodeRegistration nodeRegistration,
             MetadataCache metadata,
             BrokerRegistration registration) {
         ListenerName interBroker = config.interBrokerListenerName();
         Node self = node(registration, interBroker);
-        ControllerSettings rule = new ControllerSettings(
+        ControllerSettings controllerSettings = new ControllerSettings(
                 config.uncleanLeaderElectionEnable(),
                 config.numPartitions(),
                 (short) config.defaultReplicationFactor(),
@@ -101,7 +98,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 self.id(),
                 candidacy(config),
                 !config.hasBrokerRole(),
-                rule,
+                controllerSettings,
                 config.autoLeaderRebalanceEnable(),
                 TimeUnit.SECONDS.toMillis(config.leaderImbalanceCheckIntervalSeconds()),
                 config.unsafeFailoverEnable());
@@ -111,7 +108,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 config.controllerSocketTimeoutMs(),
                 config.getInt(SocketServerConfigs.SOCKET_REQUEST_MAX_BYTES_CONFIG),
                 config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
-        ZkStore store = new ZkStore(session, self.id(), nodeRegistration::isRegistered);
+        ZkStore store = new ZkStore(cluster.session(), self.id(), nodeRegistration::isRegistered);
         store.prepare();
         BrokerChannels channels = new BrokerChannels(link, HostResolver.SYSTEM);
         Optional<SocketPeerWatch> peers = peerWatch(config, self);
@@ -123,11 +120,12 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         };
         Optional<JitWarmUp> warmUp = config.hasControllerRole() && !Boolean.getBoolean(NO_WARM_UP)
                 ? Optional.of(new JitWarmUp(
-                        new SimulatedTakeover(rule, link, CommitWarmup::write),
+                        new SimulatedTakeover(controllerSettings, link, CommitWarmup::write),
                         () -> channels.warmUp(registration),
                         () -> !node.isActive() && node.controllerId().isPresent() && !node.hasSuspects(),
                         store::cachedPartitions))
                 : Optional.empty();
+        node.onSuspected(nodeRegistration::suspected);
         return new LocalControllerNode(node, networkThreads, warmUp, metadata, self, interBroker);
     }
 
@@ -167,11 +165,6 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 : Optional.empty();
     }
 
-    /** As {@link ControllerNode#onSuspected}. Called before {@link #start}. */
-    public void onSuspected(Consumer<Boolean> listener) {
-        node.onSuspected(listener);
-    }
-
     /** Starts running for controller. */
     public void start() {
         node.start();
@@ -190,9 +183,9 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         node.close();
     }
 
-    /** Completes with the id of the KRaft controller when one has taken over the cluster. */
-    public CompletableFuture<Integer> replacedByKRaft() {
-        return node.replacedByKRaft();
+    /** Completes with the reason why this node must stop, when a KRaft controller has taken over the cluster. */
+    public CompletableFuture<String> replacedByKRaft() {
+        return node.replacedByKRaft().thenApply(ClusterConnection::ledByKRaft);
     }
 
     /** The controller epoch last seen in {@code /controller_epoch}. */
@@ -200,14 +193,8 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         return node.knownControllerEpoch();
     }
 
-    /** The last terms of this node, oldest first. */
-    List<PastTerm> terms() {
-        return node.terms();
-    }
-
-    /** The last deaths of other nodes that this one noticed, oldest first. */
-    List<NoticedDeath> deaths() {
-        return node.deaths();
+    public BrokerInsight.ControllerInsight insight(ClusterConnection cluster) {
+        return new KnownController(node, cluster.znodes());
     }
 
     @Override
@@ -228,7 +215,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     @Override
     public CompletableFuture<ControllerResponse> request(Event.Request request) {
         return node.submit(request).exceptionallyCompose(failure -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = Errors.maybeUnwrapException(failure);
             return CompletableFuture.failedFuture(
                     cause instanceof io.regent.controller.loop.NotControllerException
                             ? new NotControllerException(cause.getMessage())

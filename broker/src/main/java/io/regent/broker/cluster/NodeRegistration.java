@@ -40,10 +40,10 @@ public final class NodeRegistration implements AutoCloseable {
     private final BrokerRegistrar preferred;
     private volatile boolean removed;
 
-    public NodeRegistration(BrokerConfig config, ZkSession session, ClusterZnodes znodes) {
+    public NodeRegistration(BrokerConfig config, ClusterConnection cluster) {
         this.config = config;
-        this.session = session;
-        this.znodes = znodes;
+        this.session = cluster.session();
+        this.znodes = cluster.znodes();
         this.registrar = config.hasBrokerRole()
                 ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence)
                 : new BrokerRegistrar(session, RegentNodeZnodes.CONTROLLERS, epoch -> {});
@@ -58,18 +58,18 @@ public final class NodeRegistration implements AutoCloseable {
     public void register(BrokerRegistration node) {
         checkIdOfOtherKind(node.id());
         if (!config.hasBrokerRole() || config.controllerPreferred()) {
-            ClusterAccess.wait(znodes.create(List.of(RegentNodeZnodes.CONTROLLERS, RegentNodeZnodes.PREFERRED)));
+            StartupCalls.await(znodes.create(List.of(RegentNodeZnodes.CONTROLLERS, RegentNodeZnodes.PREFERRED)));
         }
-        ClusterAccess.wait(registrar.register(node));
+        StartupCalls.await(registrar.register(node));
         if (config.controllerPreferred()) {
-            ClusterAccess.wait(preferred.register(node));
+            StartupCalls.await(preferred.register(node));
         }
     }
 
     /** Checks that no node of the other kind has the id. Within one kind, {@link BrokerRegistrar} ensures that. */
     private void checkIdOfOtherKind(int id) {
         String other = (config.hasBrokerRole() ? RegentNodeZnodes.CONTROLLERS : BrokerZnode.PARENT) + "/" + id;
-        if (ClusterAccess.wait(znodes.exists(other))) {
+        if (StartupCalls.await(znodes.exists(other))) {
             throw new StartupException("broker.id=" + id + " is taken: " + other + " exists. "
                     + (config.hasBrokerRole()
                             ? "A broker cannot have the id of a controller-only node"
@@ -83,7 +83,7 @@ public final class NodeRegistration implements AutoCloseable {
     }
 
     /** As {@link WriteFence#suspected}; a controller-only node has no writes to refuse. */
-    public void suspected(boolean reported) {
+    void suspected(boolean reported) {
         if (config.hasBrokerRole()) {
             session.thread().execute(() -> fence.suspected(reported));
         }

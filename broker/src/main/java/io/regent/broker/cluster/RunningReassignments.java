@@ -1,5 +1,6 @@
 package io.regent.broker.cluster;
 
+import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.ControllerChannel;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
+import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,11 +57,12 @@ public final class RunningReassignments implements AutoCloseable {
             Thread.ofPlatform().daemon().name("reassignments").factory());
 
     public RunningReassignments(
-            ControllerChannel controller, MetadataCache metadata, ListenerName listener, BlockingSender brokers) {
+            int brokerId, BrokerConfig config, ControllerChannel controller, MetadataCache metadata) {
         this.controller = controller;
         this.metadata = metadata;
-        this.listener = listener;
-        this.brokers = brokers;
+        this.listener = config.interBrokerListenerName();
+        this.brokers = new BlockingSender(
+                "broker-" + brokerId + "-reassignments", listener, config.controllerSocketTimeoutMs(), Time.SYSTEM);
     }
 
     /** Fails when no controller answers in time. A replica whose broker does not answer counts as empty. */

@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * {@link ConfigStore} in ZooKeeper. Translates failures to Kafka's exceptions.
@@ -48,10 +49,7 @@ public record ZkConfigStore(EntityConfigs configs, Executor executor) implements
     }
 
     private static RuntimeException translated(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Errors.maybeUnwrapException(failure);
         return switch (cause) {
             case ZkUnreachableException unreachable -> new TimeoutException(unreachable.getMessage());
             case EntityConfigs.ContendedException contended -> new TimeoutException(contended.getMessage());

@@ -5,12 +5,20 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.server.config.ServerLogConfigs;
 
 /** Parses {@code log.dirs}. Stateless; any thread. */
 public final class LogDirList {
     private static final String IDENTITY = "meta.properties";
 
     private LogDirList() {}
+
+    /** The directories of {@code log.dirs}, or else of {@code log.dir}. */
+    public static List<Path> of(AbstractConfig config) {
+        String dirs = config.getString(ServerLogConfigs.LOG_DIRS_CONFIG);
+        return parse(dirs == null ? config.getString(ServerLogConfigs.LOG_DIR_CONFIG) : dirs, Path.of(""));
+    }
 
     /**
      * The directories as written in the configuration, each once. Empty entries, as from a template with an empty variable, are

@@ -1,5 +1,6 @@
 package io.regent.broker.log.manager;
 
+import io.regent.broker.config.LogDirList;
 import java.io.File;
 import java.util.List;
 import java.util.Properties;
@@ -55,7 +56,9 @@ public record LogManagerSettings(
      */
     public static LogManagerSettings from(AbstractConfig config) {
         return new LogManagerSettings(
-                logDirs(config),
+                LogDirList.of(config).stream()
+                        .map(dir -> dir.toAbsolutePath().toFile())
+                        .toList(),
                 config.getInt(ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG),
                 new LogConfig(TopicDefaults.of(config)),
                 new Intervals(
@@ -81,17 +84,6 @@ public record LogManagerSettings(
     /** A topic's configuration: its own settings over the broker's defaults. */
     public LogConfig topicConfig(Properties overrides) {
         return LogConfig.fromProps(defaultLogConfig.originals(), overrides);
-    }
-
-    private static List<File> logDirs(AbstractConfig config) {
-        String several = config.getString(ServerLogConfigs.LOG_DIRS_CONFIG);
-        String dirs = several == null ? config.getString(ServerLogConfigs.LOG_DIR_CONFIG) : several;
-        return List.of(dirs.trim().split("\\s*,\\s*")).stream()
-                .filter(dir -> !dir.isEmpty())
-                .map(File::new)
-                .map(File::getAbsoluteFile)
-                .distinct()
-                .toList();
     }
 
     private static CleanerConfig cleaner(AbstractConfig config) {

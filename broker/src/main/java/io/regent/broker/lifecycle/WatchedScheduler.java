@@ -1,4 +1,4 @@
-package io.regent.broker;
+package io.regent.broker.lifecycle;
 
 import io.regent.controller.threads.EssentialThreads;
 import java.util.concurrent.ScheduledFuture;
@@ -8,10 +8,10 @@ import org.apache.kafka.server.util.KafkaScheduler;
  * Kafka's scheduler, with all periodic tasks watched. It logs what a task throws and repeats the task; but when there is no memory
  * for logging, the task silently never runs again. Thread-safe.
  */
-final class WatchedScheduler extends KafkaScheduler {
+public final class WatchedScheduler extends KafkaScheduler {
     private final EssentialThreads essential = EssentialThreads.current();
 
-    WatchedScheduler(int threads) {
+    public WatchedScheduler(int threads) {
         super(threads);
     }
 

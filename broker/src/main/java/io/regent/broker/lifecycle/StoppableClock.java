@@ -1,4 +1,4 @@
-package io.regent.broker.fault;
+package io.regent.broker.lifecycle;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
@@ -12,18 +12,18 @@ import org.apache.kafka.common.utils.Time;
 public final class StoppableClock implements Time {
     private volatile CountDownLatch running = new CountDownLatch(0);
 
-    public synchronized void stop() {
+    synchronized void stop() {
         if (running.getCount() == 0) {
             running = new CountDownLatch(1);
         }
     }
 
-    public void run() {
+    void run() {
         running.countDown();
     }
 
     /** Returns at once while the clock runs, else when it runs again. */
-    public void awaitRunning() {
+    void awaitRunning() {
         try {
             running.await();
         } catch (InterruptedException e) {

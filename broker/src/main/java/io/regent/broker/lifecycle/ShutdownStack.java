@@ -1,8 +1,7 @@
-package io.regent.broker;
+package io.regent.broker.lifecycle;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,7 +10,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. If closing one part fails, the others are still closed.
  */
-final class ShutdownStack {
+public final class ShutdownStack {
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownStack.class);
 
     private record Part(String name, AutoCloseable end) {}
@@ -19,21 +18,25 @@ final class ShutdownStack {
     private final Deque<Part> parts = new ArrayDeque<>();
 
     /** @param end closes the part; called once */
-    synchronized void push(String name, AutoCloseable end) {
+    public synchronized void push(String name, AutoCloseable end) {
         parts.push(new Part(name, end));
     }
 
-    /** Wraps a part that is on the stack twice, so that it is closed only once. */
-    static AutoCloseable once(AutoCloseable end) {
-        AtomicBoolean ended = new AtomicBoolean();
-        return () -> {
-            if (ended.compareAndSet(false, true)) {
-                end.close();
-            }
-        };
+    /** Pushes a part and returns it. */
+    public <T extends AutoCloseable> T keep(String name, T part) {
+        push(name, part);
+        return part;
     }
 
-    void closeAll() {
+    /** Has a part that is on the stack closed before all that were pushed so far. */
+    public synchronized void moveToTop(AutoCloseable end) {
+        Part part =
+                parts.stream().filter(each -> each.end.equals(end)).findFirst().orElseThrow();
+        parts.remove(part);
+        parts.push(part);
+    }
+
+    public void closeAll() {
         for (Part part = pop(); part != null; part = pop()) {
             long startNs = System.nanoTime();
             try {
@@ -41,9 +44,9 @@ final class ShutdownStack {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (Exception e) {
-                LOG.error("The {} did not end well", part.name, e);
+                LOG.error("Failed to close the {}; the shutdown continues", part.name, e);
             }
-            LOG.debug("The {} ended in {} ms", part.name, (System.nanoTime() - startNs) / 1_000_000);
+            LOG.debug("Closed the {} in {} ms", part.name, (System.nanoTime() - startNs) / 1_000_000);
         }
     }
 

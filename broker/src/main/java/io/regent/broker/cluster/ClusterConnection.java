@@ -1,0 +1,68 @@
+package io.regent.broker.cluster;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.StartupException;
+import io.regent.controller.zk.client.ZkSession;
+import io.regent.controller.zk.client.ZkSettings;
+import io.regent.controller.zk.client.ZooKeeperSession;
+import io.regent.controller.zk.registry.ClusterSearch;
+import io.regent.controller.zk.registry.ClusterSession;
+import io.regent.controller.zk.registry.ClusterZnodes;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.config.ZkConfigs;
+
+/**
+ * A node's live connection to its cluster in ZooKeeper. Thread-safe.
+ *
+ * @param connection the session itself, whatever cluster ZooKeeper holds
+ * @param session the session for as long as ZooKeeper holds this cluster; all parts of the node use this one
+ */
+public record ClusterConnection(
+        ZooKeeperSession connection, ZkSession session, ClusterZnodes znodes, String clusterId) {
+
+    /**
+     * Opens the session, and creates the cluster in ZooKeeper if this is its first broker. Blocks.
+     *
+     * @throws StartupException if ZooKeeper cannot be reached or its data cannot be read, if there is no cluster for a
+     *     controller-only node to join, or if the cluster is led by a KRaft controller
+     */
+    public static ClusterConnection open(BrokerConfig config) {
+        ZkSettings settings = new ZkSettings(
+                config.zookeeperConnect(),
+                config.zookeeperSessionTimeoutMs(),
+                config.zookeeperConnectionTimeoutMs(),
+                config.getInt(ZkConfigs.ZK_MAX_IN_FLIGHT_REQUESTS_CONFIG));
+        if (!config.hasBrokerRole()) {
+            // A controller-only node needs existing brokers. With a mistyped path it would wait for them forever.
+            ClusterSearch.require(settings);
+        }
+        ZooKeeperSession connection =
+                new ZooKeeperSession(settings, config.brokerId() < 0 ? "new" : Integer.toString(config.brokerId()));
+        try {
+            connection.connect();
+            ClusterZnodes found = new ClusterZnodes(connection);
+            StartupCalls.await(found.kraftController()).ifPresent(controller -> {
+                throw new StartupException(ledByKRaft(controller));
+            });
+            StartupCalls.await(found.createRoots());
+            String clusterId =
+                    StartupCalls.await(found.clusterIdOrCreate(Uuid.randomUuid().toString()));
+            ZkSession session = new ClusterSession(connection, clusterId);
+            return new ClusterConnection(connection, session, new ClusterZnodes(session), clusterId);
+        } catch (RuntimeException e) {
+            connection.close();
+            throw StartupException.of(e);
+        }
+    }
+
+    /** Why a node cannot take part in a cluster whose {@code /controller} is a KRaft controller. */
+    static String ledByKRaft(int controllerId) {
+        return "KRaft controller " + controllerId + " leads this cluster, which is being migrated to KRaft or has been."
+                + " Regent takes no part in that; docs/guide/leaving.md says how to go back";
+    }
+
+    /** Whether ZooKeeper can be reached now. */
+    public boolean isConnected() {
+        return connection.state() == ZooKeeperSession.State.CONNECTED;
+    }
+}

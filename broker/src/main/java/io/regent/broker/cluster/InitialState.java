@@ -1,0 +1,57 @@
+package io.regent.broker.cluster;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.registry.VersionedConfig;
+import io.regent.controller.zk.registry.VersionedConfigReader;
+import io.regent.metadata.znode.ConfigZnode.EntityType;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
+
+/**
+ * What a broker must read from ZooKeeper before it can open its logs. Immutable.
+ *
+ * @param topics the names of all topics; empty on a controller-only node
+ * @param topicConfigs the overrides of each topic
+ * @param brokerConfigs dynamic configuration by broker id, and that for all brokers
+ * @param groupPartitions how many partitions {@code __consumer_offsets} has, or will have
+ * @param transactionPartitions the same for {@code __transaction_state}
+ */
+public record InitialState(
+        List<String> topics,
+        Map<String, VersionedConfig> topicConfigs,
+        Map<String, VersionedConfig> brokerConfigs,
+        int groupPartitions,
+        int transactionPartitions) {
+
+    /** Starts all reads at once. Does not block. */
+    public static CompletableFuture<InitialState> read(BrokerConfig config, ClusterConnection cluster) {
+        ClusterZnodes znodes = cluster.znodes();
+        VersionedConfigReader configs = new VersionedConfigReader(cluster.session(), cluster.clusterId());
+        CompletableFuture<Map<String, VersionedConfig>> brokerConfigs =
+                configs.names(EntityType.BROKERS).thenCompose(names -> configs.read(EntityType.BROKERS, names));
+        CompletableFuture<List<String>> topics =
+                config.hasBrokerRole() ? znodes.topics() : CompletableFuture.completedFuture(List.of());
+        CompletableFuture<Map<String, VersionedConfig>> topicConfigs =
+                topics.thenCompose(names -> configs.read(EntityType.TOPICS, names));
+        CompletableFuture<Integer> groups = partitionCount(
+                znodes,
+                Topic.GROUP_METADATA_TOPIC_NAME,
+                config.getInt(GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG));
+        CompletableFuture<Integer> transactions = partitionCount(
+                znodes,
+                Topic.TRANSACTION_STATE_TOPIC_NAME,
+                config.getInt(TransactionLogConfigs.TRANSACTIONS_TOPIC_PARTITIONS_CONFIG));
+        return CompletableFuture.allOf(topicConfigs, brokerConfigs, groups, transactions)
+                .thenApply(done -> new InitialState(
+                        topics.join(), topicConfigs.join(), brokerConfigs.join(), groups.join(), transactions.join()));
+    }
+
+    private static CompletableFuture<Integer> partitionCount(ClusterZnodes znodes, String topic, int configured) {
+        return znodes.partitionCount(topic).thenApply(found -> found.orElse(0) == 0 ? configured : found.getAsInt());
+    }
+}

@@ -14,7 +14,7 @@ public final class IndexRoom {
     private IndexRoom() {}
 
     /** How many entries an append of these records may add. */
-    static int entriesFor(MemoryRecords records, int interval) {
+    public static int entriesFor(MemoryRecords records, int interval) {
         boolean isOneBatch = records.firstBatchSize() == records.sizeInBytes();
         return isOneBatch ? 1 : (int) entriesFor(records.sizeInBytes(), interval);
     }

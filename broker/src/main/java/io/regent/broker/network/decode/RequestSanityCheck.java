@@ -66,7 +66,7 @@ public final class RequestSanityCheck {
     }
 
     /** How many entries the lists of one request may have. */
-    static long maxEntries(long heapBytes) {
+    public static long maxEntries(long heapBytes) {
         return Math.max(
                 Math.min(CLUSTER_ENTRIES, heapBytes / HEAP_BYTES_PER_ENTRY), heapBytes / HEAP_BYTES_PER_FURTHER_ENTRY);
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class RequestMemory {
     /** A connection that waits for memory. */
-    interface Waiter {
+    public interface Waiter {
         /**
          * Called once for each {@link #await}, from any thread; it must not block. The waiter must call {@link #endTurn}
          * later, unless it returns false.
@@ -38,7 +38,7 @@ public final class RequestMemory {
         this.limitBytes = limitBytes;
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return held.get() >= limitBytes;
     }
 
@@ -54,7 +54,7 @@ public final class RequestMemory {
     }
 
     /** @param bytes the size of the request that the waiter wants to read */
-    synchronized void await(Waiter waiter, int bytes) {
+    public synchronized void await(Waiter waiter, int bytes) {
         waiting.add(new Waiting(waiter, bytes));
         // Set before the memory is looked at, so that a concurrent release cannot be missed.
         contended = true;
@@ -62,7 +62,7 @@ public final class RequestMemory {
     }
 
     /** @param bytes as given to {@link #await} */
-    synchronized void endTurn(int bytes) {
+    public synchronized void endTurn(int bytes) {
         promisedBytes -= bytes;
         beginTurns();
     }

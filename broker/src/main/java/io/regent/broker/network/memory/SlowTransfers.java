@@ -112,7 +112,7 @@ public final class SlowTransfers {
         totalBytes -= Objects.requireNonNullElse(holders.remove(holder), 0L);
     }
 
-    synchronized long totalBytes() {
+    public synchronized long totalBytes() {
         return totalBytes;
     }
 }

@@ -13,14 +13,14 @@ import java.util.function.Supplier;
  */
 public record SocketTransport(
         String name, Supplier<IoHandlerFactory> ioHandlers, Supplier<ServerChannel> serverChannel) {
-    static final SocketTransport NIO =
+    public static final SocketTransport NIO =
             new SocketTransport("nio", NioIoHandler::newFactory, NioServerSocketChannel::new);
 
     public static SocketTransport preferred() {
         return Epoll.isAvailable() ? epoll() : NIO;
     }
 
-    static SocketTransport epoll() {
+    public static SocketTransport epoll() {
         return new SocketTransport("epoll", ResumableEpoll::newFactory, EpollServerSocketChannel::new);
     }
 }

@@ -1,12 +1,11 @@
-package io.regent.broker.log.batch;
+package io.regent.broker.log;
 
 import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.log.LogFixture;
-import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.batch.FetchedRecordsSplitter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

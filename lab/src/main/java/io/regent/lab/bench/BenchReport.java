@@ -1,5 +1,6 @@
 package io.regent.lab.bench;
 
+import io.regent.lab.bench.ZooKeeperBaseline.Times;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
 import io.regent.lab.report.Fields;
@@ -16,17 +17,16 @@ import java.util.stream.Stream;
 /** Builds the report of {@code regent compare controller}. Pure. */
 final class BenchReport {
 
+    private static final String CPU_HEADING = "CPU time until idle: controller / ZooKeeper / harness";
+
     private static final List<Row<Trial.Result>> BASELINE = List.of(
-            baseline("multiReadsMs", "Read all states in multis of 500", ZooKeeperBaseline.Times::multiReads),
-            baseline("singleReadsMs", "Read all states with one getData each", ZooKeeperBaseline.Times::singleReads),
-            baseline(
-                    "multiWritesMs",
-                    "Write a third of them in checked multis of 500",
-                    ZooKeeperBaseline.Times::multiWrites));
+            baseline("multiReadsMs", "Read all states in multis of 500", Times::multiReads),
+            baseline("singleReadsMs", "Read all states with one getData each", Times::singleReads),
+            baseline("multiWritesMs", "Write a third of them in checked multis of 500", Times::multiWrites));
 
     private BenchReport() {}
 
-    private static Row<Trial.Result> baseline(String key, String label, ToLongFunction<ZooKeeperBaseline.Times> nanos) {
+    private static Row<Trial.Result> baseline(String key, String label, ToLongFunction<Times> nanos) {
         return new Row<>(key, label, result -> time(nanos.applyAsLong(result.baseline())));
     }
 
@@ -39,7 +39,7 @@ final class BenchReport {
         List<Block> blocks = List.of(
                 medians(results),
                 Table.of("ZooKeeper alone, in the run of", results, Trial.Result::name, BASELINE),
-                cpuTimes(results),
+                Table.of(CPU_HEADING, results, Trial.Result::name, cpuRows(results.getFirst())),
                 new Block.Lines(results.stream().map(BenchReport::conclusion).toList()));
         Fields fields = Fields.of("partitions", settings.partitions())
                 .with("partitionsPerTopic", settings.partitionsPerTopic())
@@ -77,7 +77,7 @@ final class BenchReport {
     }
 
     /** The time that ZooKeeper alone needs for the reads of a takeover or the writes of an election. */
-    private static Cell zooKeeperAlone(Figure figure, ZooKeeperBaseline.Times baseline) {
+    private static Cell zooKeeperAlone(Figure figure, Times baseline) {
         return switch (figure) {
             case COLD_ALL_SENT, STANDBY_ALL_SENT -> time(baseline.multiReads());
             case DEATH_LEADERS -> time(baseline.multiWrites());
@@ -85,12 +85,7 @@ final class BenchReport {
         };
     }
 
-    /** On a busy machine CPU time is a better measure than elapsed time. */
-    private static Table cpuTimes(List<Trial.Result> results) {
-        List<Row<Trial.Result>> rows = cpuRows(results.getFirst());
-        return Table.of("CPU time until idle: controller / ZooKeeper / harness", results, Trial.Result::name, rows);
-    }
-
+    /** On a busy machine CPU time is a better measure than elapsed time. The names of the steps are keys in JSON. */
     private static List<Row<Trial.Result>> cpuRows(Trial.Result measured) {
         return measured.processorTimes().keySet().stream()
                 .map(step -> new Row<Trial.Result>(

@@ -1,7 +1,6 @@
 package io.regent.lab.compare;
 
-import io.regent.lab.drill.load.Verdict;
-import io.regent.lab.drill.report.DrillResult;
+import io.regent.lab.drill.report.DrillReport;
 import io.regent.lab.report.BarChart;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -24,24 +22,14 @@ import java.util.stream.Collectors;
  */
 record Comparison(List<SystemResult> systems, List<Scenario> scenarios, int rounds) {
 
-    static final List<Row<SystemResult>> FOOTPRINT = List.of(
-            footprint("startMs", "Time until all brokers serve", SystemResult.Footprint::startMs, Numbers::ms),
-            footprint(
-                    "brokersResidentMb",
-                    "Brokers, resident after " + SystemTrial.IDLE.toSeconds() + " s idle",
-                    SystemResult.Footprint::brokersMb,
-                    Numbers::mb),
-            footprint(
-                    "zooKeeperResidentMb",
-                    "One ZooKeeper server, resident",
-                    SystemResult.Footprint::zooKeeperMb,
-                    mb -> mb == 0 ? "none" : Numbers.mb(mb)));
+    private static final String AFTER_IDLE = " after " + SystemTrial.IDLE.toSeconds() + " s idle";
 
-    private static final List<Row<SystemResult>> RECORDS = List.of(
-            count("Acknowledged", Verdict::acknowledged),
-            count("Lost", Verdict::lost),
-            count("Duplicated", Verdict::duplicated),
-            count("Reordered", Verdict::reordered));
+    static final List<Row<SystemResult>> FOOTPRINT = Row.ofPart(
+            SystemResult::footprint,
+            List.of(
+                    new Row<>("startMs", "Time until all brokers serve", found -> ms(found.startMs())),
+                    new Row<>("brokersResidentMb", "Brokers, resident" + AFTER_IDLE, found -> mb(found.brokersMb())),
+                    new Row<>("zooKeeperResidentMb", "One ZooKeeper, resident", found -> mb(found.zooKeeperMb()))));
 
     private static final List<Row<SystemResult>> METADATA = List.of(
             last("Stored in", StoredMetadata::store),
@@ -65,7 +53,7 @@ record Comparison(List<SystemResult> systems, List<Scenario> scenarios, int roun
     List<Block> figures() {
         return List.of(
                 table("Startup and memory", FOOTPRINT),
-                table("Records", RECORDS),
+                table("Records", Row.ofPart(SystemResult::drill, DrillReport.RECORDS)),
                 byScenario(
                         "Time until a new controller is elected",
                         (system, scenario) -> system.electedMs(scenario).map(Numbers::ms)),
@@ -86,21 +74,12 @@ record Comparison(List<SystemResult> systems, List<Scenario> scenarios, int roun
         return Table.of(heading, systems, SystemResult::name, rows);
     }
 
-    private static Row<SystemResult> footprint(
-            String key, String label, Function<SystemResult.Footprint, Long> figure, LongFunction<String> unit) {
-        return new Row<>(
-                key,
-                label,
-                system -> system.footprint()
-                        .map(figure)
-                        .map(value -> Cell.of(value, unit.apply(value)))
-                        .orElse(Cell.NONE));
+    private static Cell ms(long ms) {
+        return Cell.of(ms, Numbers.ms(ms));
     }
 
-    private static Row<SystemResult> count(String label, Function<Verdict, Long> figure) {
-        return row(
-                label,
-                system -> system.drill().map(DrillResult::verdict).map(figure).map(Numbers::count));
+    private static Cell mb(long mb) {
+        return Cell.of(mb, mb == 0 ? "none" : Numbers.mb(mb));
     }
 
     private static Row<SystemResult> last(String label, Function<StoredMetadata, String> text) {

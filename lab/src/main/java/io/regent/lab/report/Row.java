@@ -1,5 +1,7 @@
 package io.regent.lab.report;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -12,5 +14,16 @@ public record Row<S>(String key, String label, Function<S, Cell> cell) {
 
     public Row(String label, Function<S, Cell> cell) {
         this("", label, cell);
+    }
+
+    /** The same rows for a larger result. Their cells are empty where it lacks the part that they describe. */
+    public static <S, P> List<Row<S>> ofPart(Function<S, Optional<P>> part, List<Row<P>> rows) {
+        return rows.stream()
+                .map(row -> new Row<>(row.key, row.label, part.andThen(row::cellOf)))
+                .toList();
+    }
+
+    private Cell cellOf(Optional<S> result) {
+        return result.map(cell).orElse(Cell.NONE);
     }
 }

@@ -59,7 +59,7 @@ class ComparisonTest {
                         "Controller epoch|1 → 5|1 → 5",
                         "Voters|-|1, 2, 3",
                         "Final leader epochs|2 to 4|2 to 4",
-                        "One ZooKeeper server, resident|80 MB|none",
+                        "One ZooKeeper, resident|80 MB|none",
                         "The controller is killed|125 ms|5,600 ms",
                         "Longest wait for a write|Regent|KRaft",
                         "The controller is killed|250 ms|11,200 ms",

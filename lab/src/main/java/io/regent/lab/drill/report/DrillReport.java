@@ -32,7 +32,7 @@ public final class DrillReport {
             new Row<>("longestGapMs", "Longest wait for a write", drill -> time(drill.longestGapNanos())),
             new Row<>("medianGapMs", "Longest wait, median of the rounds", drill -> time(drill.medianGapNanos())));
 
-    private static final List<Row<DrillResult>> RECORDS = List.of(
+    public static final List<Row<DrillResult>> RECORDS = List.of(
             count("acknowledged", "Records acknowledged", Verdict::acknowledged, false),
             new Row<>("consumed", "Records consumed by the group", drill -> Cell.count(drill.consumed())),
             count(
@@ -51,12 +51,8 @@ public final class DrillReport {
             count("reordered", "Records reordered", Verdict::reordered, true),
             count("foreign", "Records not written by this drill", Verdict::foreign, true));
 
-    static final List<Row<DrillResult>> TRANSACTIONS = Stream.of(TransferFigure.values())
-            .map(figure -> new Row<DrillResult>(
-                    figure.field(),
-                    figure.label(),
-                    drill -> Cell.count(drill.transfers().orElseThrow().get(figure), figure.mustBeZero())))
-            .toList();
+    static final List<Row<TransferVerdict>> TRANSACTIONS =
+            Stream.of(TransferFigure.values()).map(DrillReport::row).toList();
 
     private DrillReport() {}
 
@@ -68,11 +64,16 @@ public final class DrillReport {
         return new Row<>(key, label, drill -> Cell.count(count.applyAsLong(drill.verdict()), mustBeZero));
     }
 
+    private static Row<TransferVerdict> row(TransferFigure figure) {
+        return new Row<>(figure.field(), figure.label(), all -> Cell.count(all.get(figure), figure.mustBeZero()));
+    }
+
     /** The last line of its text is the drill's conclusion. */
     public static Report of(DrillResult drill) {
         List<RoundResult> rounds = drill.rounds();
         List<String> lost = drill.verdict().lostSamples();
         List<String> alarms = lost.isEmpty() ? List.of() : List.of("Lost records include: " + String.join(", ", lost));
+        String topic = drill.workload().topic();
         List<Block> blocks = new ArrayList<>();
         blocks.add(new Block.Headline(verdict(drill), facts(drill), alarms));
         blocks.add(worstRound(rounds));
@@ -84,12 +85,10 @@ public final class DrillReport {
         blocks.add(Block.section(
                 "figures",
                 "Figures",
-                new Block.Drawing(() -> tag(
-                        "p.soft",
-                        drill.cluster() + ", topic " + drill.workload().topic())),
+                new Block.Drawing(() -> tag("p.soft", drill.cluster() + ", topic " + topic)),
                 Table.of(drill, Stream.concat(WAITS.stream(), RECORDS.stream()).toList()),
                 new Block.Lines(alarms)));
-        drill.transfers().ifPresent(transfers -> blocks.add(transactions(drill, transfers)));
+        drill.transfers().ifPresent(transfers -> blocks.add(transactions(transfers)));
         blocks.add(new Block.Lines(
                 Stream.concat(drill.judgements().stream().map(Judgement::text), Stream.of(DrillText.conclusion(drill)))
                         .toList()));
@@ -153,14 +152,14 @@ public final class DrillReport {
                 : "not as expected: " + String.join(", and ", judgement.differences());
     }
 
-    private static Block transactions(DrillResult drill, TransferVerdict verdict) {
+    private static Block transactions(TransferVerdict verdict) {
         return Block.section(
                 "transactions",
                 "Transactions",
                 new Block.Drawing(() -> List.of(
                         tag("p.soft", TransferLoad.DESCRIPTION + "."),
                         tag(verdict.passed() ? "p.passed" : "p.troubled", verdict.text()))),
-                Table.of(drill, TRANSACTIONS),
+                Table.of(verdict, TRANSACTIONS),
                 new Block.Lines(List.of(verdict.text())));
     }
 
@@ -178,12 +177,11 @@ public final class DrillReport {
                 .with(
                         "faults",
                         drill.judgements().stream().map(DrillReport::fields).toList())
-                .with(
-                        "transactions",
-                        drill.transfers()
-                                .map(transfers -> Fields.NONE
-                                        .withRows(drill, TRANSACTIONS)
-                                        .with("passed", transfers.passed())));
+                .with("transactions", drill.transfers().map(DrillReport::fields));
+    }
+
+    private static Fields fields(TransferVerdict verdict) {
+        return Fields.NONE.withRows(verdict, TRANSACTIONS).with("passed", verdict.passed());
     }
 
     private static Fields fields(Workload workload) {

@@ -3,7 +3,6 @@ package io.regent.lab.drill.report;
 import static io.regent.lab.report.Html.tag;
 
 import io.regent.lab.drill.fault.Stage;
-import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.report.BarChart;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 
 /** Builds the report of {@code regent compare failover}. Pure. */
 public final class FailoverReport {
@@ -74,17 +72,11 @@ public final class FailoverReport {
                 time("New controller elected after, ms", round -> round.first(Stage.ELECTED)),
                 time("All leaders moved after, ms", round -> round.first(Stage.LEADERS_MOVED)),
                 time("All partitions writable after, ms", round -> round.first(Stage.RECOVERED)),
-                time("From restart until back in every ISR, ms", FailoverReport::catchUpNanos),
-                count("Records acknowledged", Verdict::acknowledged),
-                count("Records lost", Verdict::lost)));
-        if (results.stream().anyMatch(result -> result.drill().verdict().lostByAllReplicas() > 0)) {
-            rows.add(count("Of those, lost by all replicas", Verdict::lostByAllReplicas));
-        }
-        rows.add(count("Records duplicated", Verdict::duplicated));
+                time("From restart until back in every ISR, ms", FailoverReport::catchUpNanos)));
+        rows.addAll(Row.ofPart(result -> Optional.of(result.drill()), DrillReport.RECORDS));
         DrillResult first = results.getFirst().drill();
         if (first.transfers().isPresent()) {
-            DrillReport.TRANSACTIONS.forEach(
-                    row -> rows.add(new Row<>(row.label(), row.cell().compose(FailoverResult::drill))));
+            rows.addAll(Row.ofPart(result -> result.drill().transfers(), DrillReport.TRANSACTIONS));
         }
         int rounds = first.rounds().size();
         String heading = first.rounds().getFirst().fault()
@@ -104,11 +96,6 @@ public final class FailoverReport {
                         .flatMap(round -> nanos.apply(round).stream())
                         .map(TimeUnit.NANOSECONDS::toMillis)
                         .toList()));
-    }
-
-    private static Row<FailoverResult> count(String label, ToLongFunction<Verdict> count) {
-        return new Row<>(
-                label, result -> Cell.count(count.applyAsLong(result.drill().verdict())));
     }
 
     /** The median of these rounds' longest waits. If the drill gave up, the real wait is unknown. */

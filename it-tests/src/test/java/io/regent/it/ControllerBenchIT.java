@@ -29,7 +29,9 @@ class ControllerBenchIT {
                 "--keep-up",
                 "--dir=" + directory.resolve("files"),
                 "--json=" + json);
-        assertThat(report).contains("Takeover by a standby", "ZooKeeper alone").doesNotContain("not understood");
+        assertThat(report)
+                .contains("Takeover by a standby", "ZooKeeper alone")
+                .doesNotContain("cannot handle a request");
         // 200 + 50 + 3 partitions: each sent by UpdateMetadata to the four remaining brokers, and by LeaderAndIsr to
         // its remaining replicas.
         assertThat(report).containsPattern("Regent: all 1[67]\\d\\d states that brokers received match ZooKeeper");

@@ -35,7 +35,7 @@ class DrillIT {
         String report = PeerProcess.regent("drill", "--kills", "3", "--pause", "1", "--transactions", "--html=" + html);
         assertThat(report).containsPattern("committed +[1-9]").containsPattern("aborted +[1-9]");
         assertThat(List.of(report, Files.readString(html)))
-                .allMatch(text -> text.contains("Each order was carried out once"));
+                .allMatch(text -> text.contains("Each order was processed exactly once"));
         assertThat(report).contains("Kill 3 of 3", "elected", "in the ISR", "Nothing acknowledged was lost.");
         assertThat(report).containsPattern("lost\\s+0").containsPattern("duplicated\\s+0");
     }
@@ -124,7 +124,7 @@ class DrillIT {
         Process drill = new ProcessBuilder(command).redirectErrorStream(true).start();
         List<NodeProcess> nodes;
         try (BufferedReader output = drill.inputReader()) {
-            assertThat(output.lines().anyMatch(line -> line.contains("stands still")))
+            assertThat(output.lines().anyMatch(line -> line.contains("is paused")))
                     .isTrue();
             nodes = drill.children().map(NodeProcess::of).toList();
         } finally {

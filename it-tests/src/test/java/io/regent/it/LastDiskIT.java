@@ -3,7 +3,7 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.RegentLauncher;
-import io.regent.cli.node.ZooKeeperConnection;
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.it.PeerProcess.Result;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.test.TestingServer;
-import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,15 +52,14 @@ class LastDiskIT {
     }
 
     private static void failOnceUsed(Path data, String zooKeeper) {
-        ZooKeeper client = ZooKeeperConnection.open(zooKeeper, TIMEOUT_MS, TIMEOUT_MS);
-        try {
-            Awaitility.await().atMost(ItCluster.TIMEOUT).until(() -> client.exists("/brokers/ids/1", false) != null);
+        try (ZooKeeperView view = ZooKeeperView.connect(zooKeeper, TIMEOUT_MS)) {
+            Awaitility.await()
+                    .atMost(ItCluster.TIMEOUT)
+                    .until(() -> view.brokers().contains(1));
             Files.move(data, data.resolveSibling("gone"));
             Files.createFile(data);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } finally {
-            ZooKeeperConnection.close(client);
         }
     }
 }

@@ -55,7 +55,7 @@ final class AwaitedEvents {
             } catch (TimeoutException e) {
                 stillPossible.run();
                 if (System.nanoTime() > deadline) {
-                    throw new CommandFailure("after " + timeoutMs / 1000 + " s: " + missing(), e);
+                    throw new CommandFailure("timed out after " + timeoutMs / 1000 + " s: " + missing(), e);
                 }
             } catch (ExecutionException e) {
                 throw new IllegalStateException(item.name(), e);

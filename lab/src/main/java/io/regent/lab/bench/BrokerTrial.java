@@ -47,7 +47,7 @@ final class BrokerTrial {
             }
         }
         victim.close();
-        long began = bed.await(new AwaitedEvents().add("the end of its registration", gone));
+        long began = bed.await(new AwaitedEvents().add("the deletion of its registration", gone));
         long leadersReceived = bed.await(leaders);
         samples.addNanos(Figure.DEATH_LEADERS, leadersReceived - began);
         samples.addNanos(Figure.DEATH_ALL_SENT, Math.max(leadersReceived, bed.await(all)) - began);

@@ -106,7 +106,7 @@ final class ControllerClient implements AutoCloseable {
         try {
             return probe.send(key, version, request);
         } catch (IOException e) {
-            throw new CommandFailure("the controller did not answer " + key + ": " + e.getMessage(), e);
+            throw new CommandFailure("the controller did not respond to " + key + ": " + e.getMessage(), e);
         }
     }
 
@@ -121,7 +121,7 @@ final class ControllerClient implements AutoCloseable {
         try {
             probe.close();
         } catch (IOException e) {
-            throw new CommandFailure("cannot leave the controller: " + e.getMessage(), e);
+            throw new CommandFailure("cannot close the connection to the controller: " + e.getMessage(), e);
         }
     }
 }

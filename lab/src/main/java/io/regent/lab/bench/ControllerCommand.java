@@ -34,13 +34,13 @@ import picocli.CommandLine.Spec;
         name = "controller",
         description = {
             "Measure controllers from outside: takeovers, the death and return of a broker, the creation of topics, memory.",
-            "Each system gets its own ZooKeeper with this number of partitions, of three replicas each, and simulated"
-                    + " brokers that store nothing: they are registered, answer the controller's requests, and record"
-                    + " when each request came. Two nodes run the controller; the active one is killed with kill -9."
-                    + " At the end, the last state that each broker received of each partition is compared with ZooKeeper.",
+            "Each system gets its own ZooKeeper, filled with partitions of three replicas each, and"
+                    + " simulated brokers that store no records: they register, respond to the controller, and record"
+                    + " when each request arrives. Two nodes run the controller; the active one is killed with kill -9."
+                    + " At the end, the partition states that the brokers received are compared with ZooKeeper.",
             "",
             "Without --kafka-home, Apache Kafka is fetched with Maven into it-tests/peers/kafka-3.9/target/lib. Both run"
-                    + " with their default settings, but for auto.leader.rebalance.enable=false and"
+                    + " with their default settings, except for auto.leader.rebalance.enable=false and"
                     + " controlled.shutdown.enable=false, and with the JVM flags of their own start scripts: conf/broker.jvm, and those of kafka-server-start.sh."
         })
 public final class ControllerCommand implements Runnable {
@@ -78,7 +78,7 @@ public final class ControllerCommand implements Runnable {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "1",
-            description = "How often everything but the cold start is measured, up to 3 (default: 1).")
+            description = "Rounds of all measurements except the cold start, up to 3 (default: 1).")
     private int rounds;
 
     @Option(
@@ -98,11 +98,11 @@ public final class ControllerCommand implements Runnable {
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
-            description =
-                    "Heap of a controller, from the start (default: that of its start script; 4G for Kafka from 300000 partitions on).")
+            description = "Initial and maximum heap of a controller (default: as in its start script; 4G for Kafka with"
+                    + " 300000 partitions or more).")
     private String heap;
 
-    @Option(names = "--only", paramLabel = "SYSTEM", description = "Measure only one: ${COMPLETION-CANDIDATES}.")
+    @Option(names = "--only", paramLabel = "SYSTEM", description = "Measure only one system: ${COMPLETION-CANDIDATES}.")
     private SystemName only;
 
     @Option(
@@ -121,13 +121,13 @@ public final class ControllerCommand implements Runnable {
     @Option(
             names = "--keep-up",
             description = "Also measure how a standby follows the death and return of another broker, and kill the"
-                    + " controller a second after one more death. Only with one round.")
+                    + " controller a second after one more death. Requires --rounds 1.")
     private boolean keepUp;
 
     @Option(names = "--keep", description = "Keep the files, logs included.")
     private boolean keep;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to a file as well.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write all results to this file as JSON.")
     private Path json;
 
     @Spec

@@ -18,11 +18,11 @@ final class CreationTrial {
     /**
      * How long it took.
      *
-     * @param answeredNanos from the request to its response
+     * @param responseNanos from the request to its response
      * @param allSentNanos from the request until each broker has received each partition by UpdateMetadata, and each replica by
      *     LeaderAndIsr
      */
-    record Times(long answeredNanos, long allSentNanos) {}
+    record Times(long responseNanos, long allSentNanos) {}
 
     CreationTrial(TestBed bed) {
         this.bed = bed;
@@ -48,8 +48,8 @@ final class CreationTrial {
         try (ControllerClient controller = ControllerClient.connect(bed)) {
             long began = System.nanoTime();
             controller.createTopic(name, replicas);
-            long answered = System.nanoTime();
-            return new Times(answered - began, bed.await(received) - began);
+            long responded = System.nanoTime();
+            return new Times(responded - began, bed.await(received) - began);
         }
     }
 }

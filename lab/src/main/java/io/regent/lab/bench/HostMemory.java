@@ -1,9 +1,11 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Processes;
 import io.regent.cli.node.RegentJvm;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * Makes a virtual machine get memory from its host before a node needs it. The host provides a page when it is first touched,
@@ -16,31 +18,25 @@ final class HostMemory {
     /** The size of an Apache Kafka node; Regent's nodes are smaller. */
     private static final String SIZE = "1g";
 
-    private static final long TIMEOUT_S = 60;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private HostMemory() {}
 
     /** Runs a JVM that touches its whole heap and ends. */
     static void touch() {
+        List<String> jvm = List.of(
+                RegentJvm.currentJava(),
+                "-Xms" + SIZE,
+                "-Xmx" + SIZE,
+                "-XX:+UseSerialGC",
+                "-XX:+AlwaysPreTouch",
+                "-version");
         try {
-            Process toucher = new ProcessBuilder(
-                            RegentJvm.currentJava(),
-                            "-Xms" + SIZE,
-                            "-Xmx" + SIZE,
-                            "-XX:+UseSerialGC",
-                            "-XX:+AlwaysPreTouch",
-                            "-version")
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (!toucher.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
-                toucher.destroyForcibly();
-            }
+            var unused = Processes.run(jvm, TIMEOUT);
+        } catch (Processes.TimedOutException e) {
+            // The benchmark also works with memory that is only partly touched.
         } catch (IOException e) {
             throw new CommandFailure("cannot start a JVM: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while touching memory", e);
         }
     }
 }

@@ -1,12 +1,13 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.lab.bench.broker.ZooKeeperClient;
+import io.regent.lab.bench.broker.Sessions;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
@@ -26,8 +27,8 @@ final class InFlight {
     private final Semaphore free;
     private final AtomicReference<String> failure = new AtomicReference<>();
 
-    InFlight(ZooKeeperClient client, int window) {
-        this.zooKeeper = client.client();
+    InFlight(CuratorFramework client, int window) {
+        this.zooKeeper = Sessions.handle(client);
         this.window = window;
         this.free = new Semaphore(window);
     }
@@ -37,11 +38,11 @@ final class InFlight {
         acquire(1);
         zooKeeper.multi(
                 ops,
-                (code, path, context, answered) -> {
+                (code, path, context, replies) -> {
                     if (code == Code.OK.intValue()) {
-                        results.accept(answered);
+                        results.accept(replies);
                     }
-                    answered(code, ops.get(0).getPath());
+                    completed(code, ops.get(0).getPath());
                 },
                 null);
     }
@@ -49,10 +50,10 @@ final class InFlight {
     /** Sends a read as soon as fewer calls than the limit are in flight. An error is reported by {@link #await}. */
     void getData(String path) {
         acquire(1);
-        zooKeeper.getData(path, false, (code, of, context, data, stat) -> answered(code, path), null);
+        zooKeeper.getData(path, false, (code, of, context, data, stat) -> completed(code, path), null);
     }
 
-    private void answered(int code, String path) {
+    private void completed(int code, String path) {
         if (code != Code.OK.intValue()) {
             failure.compareAndSet(null, Code.get(code) + " for " + path);
         }
@@ -68,14 +69,14 @@ final class InFlight {
         acquire(window);
         free.release(window);
         if (failure.get() != null) {
-            throw new CommandFailure("ZooKeeper refused: " + failure.get());
+            throw new CommandFailure("ZooKeeper rejected a request: " + failure.get());
         }
     }
 
     private void acquire(int permits) {
         try {
             if (!free.tryAcquire(permits, TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                throw new CommandFailure("ZooKeeper did not answer within " + TIMEOUT_MS / 1000 + " s");
+                throw new CommandFailure("ZooKeeper did not respond within " + TIMEOUT_MS / 1000 + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

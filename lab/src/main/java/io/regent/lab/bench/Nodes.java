@@ -85,7 +85,7 @@ final class Nodes implements AutoCloseable {
 
     void awaitEnd(NodeName node) {
         if (!cluster.awaitEnd(node, START_TIMEOUT_MS)) {
-            throw new CommandFailure(node.displayName() + " does not die");
+            throw new CommandFailure(node.displayName() + " did not exit after it was killed");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.StateRequest;
 import io.regent.metadata.PartitionId;
@@ -74,7 +75,9 @@ final class SmallTrials {
 
     private PartitionState read(PartitionId partition) {
         Stat stat = new Stat();
-        byte[] data = bed.client().read(PartitionStateZnode.path(partition), stat);
+        String path = PartitionStateZnode.path(partition);
+        byte[] data = ZooKeeperView.call(
+                "read " + path, () -> bed.client().getData().storingStatIn(stat).forPath(path));
         try {
             return PartitionStateZnode.decode(partition, data, stat.getVersion());
         } catch (BadZnodeException e) {

@@ -55,7 +55,7 @@ final class TakeoverTrial {
         CompletableFuture<Long> gone = bed.znodeEvents().deletion(ControllerZnode.PATH);
         bed.setController(Nodes.other(victim));
         bed.nodes().kill(victim);
-        received.measure(new AwaitedEvents().add("the end of /controller", gone), untilController, untilAllSent);
+        received.measure(new AwaitedEvents().add("the deletion of /controller", gone), untilController, untilAllSent);
         bed.nodes().awaitEnd(victim);
     }
 

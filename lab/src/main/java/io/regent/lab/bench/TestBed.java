@@ -6,7 +6,7 @@ import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.lab.bench.broker.BenchBroker;
 import io.regent.lab.bench.broker.Catalog;
-import io.regent.lab.bench.broker.ZooKeeperClient;
+import io.regent.lab.bench.broker.Sessions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.apache.curator.framework.CuratorFramework;
 
 /**
  * The environment of a measured controller: a ZooKeeper filled with a cluster, simulated brokers, and a watch for the znodes of
@@ -38,7 +39,7 @@ final class TestBed implements AutoCloseable {
     private final BenchSettings settings;
     private final Catalog catalog;
     private final Nodes nodes;
-    private final ZooKeeperClient client;
+    private final CuratorFramework client;
     private final ZnodeEventTimes znodeEvents;
     private final List<BenchBroker> brokers = new ArrayList<>();
     private final BenchBroker spare;
@@ -50,7 +51,7 @@ final class TestBed implements AutoCloseable {
         this.nodes = nodes;
         this.catalog = new Catalog(settings.brokers(), settings.capacity());
         catalog.addAll(settings.partitions(), settings.partitionsPerTopic());
-        this.client = ZooKeeperClient.connect(nodes.zooKeeperConnect());
+        this.client = Sessions.open(nodes.zooKeeperConnect());
         new ZooKeeperFiller(catalog, client).fill();
         new ZooKeeperWarmUp(client, nodes.zooKeeperConnect()).run();
         this.znodeEvents = new ZnodeEventTimes(client);
@@ -94,7 +95,7 @@ final class TestBed implements AutoCloseable {
         return nodes;
     }
 
-    ZooKeeperClient client() {
+    CuratorFramework client() {
         return client;
     }
 
@@ -175,7 +176,7 @@ final class TestBed implements AutoCloseable {
             long now = System.nanoTime();
             if (now > deadline) {
                 throw new CommandFailure(
-                        "the controller does not come to rest within " + settings.timeoutMs() / 1000 + " s");
+                        "the controller did not become idle within " + settings.timeoutMs() / 1000 + " s");
             }
             if (lastRequestNanos() > since) {
                 since = now;

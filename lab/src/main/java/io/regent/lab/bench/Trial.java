@@ -96,10 +96,10 @@ final class Trial {
         timed("topic " + round + " of " + bed.settings().created() + " partitions", () -> {
             CreationTrial.Times times = new CreationTrial(bed)
                     .create("many-" + round, bed.settings().created());
-            samples.addNanos(Figure.CREATE_ANSWERED, times.answeredNanos());
+            samples.addNanos(Figure.CREATE_ANSWERED, times.responseNanos());
             samples.addNanos(Figure.CREATE_ALL_SENT, times.allSentNanos());
         });
-        timed("small things " + round, () -> new SmallTrials(bed, samples).run(round));
+        timed("small changes " + round, () -> new SmallTrials(bed, samples).run(round));
     }
 
     private void timed(String what, Runnable work) {

@@ -106,8 +106,8 @@ final class Verification {
                 int leader = broker.received().leader(request, number);
                 int leaderEpoch = broker.received().leaderEpoch(request, number);
                 if (leader != state.leader() || leaderEpoch != state.leaderEpoch()) {
-                    wrong("of " + partition + ", broker " + broker.id() + " received by " + request + " that " + leader
-                            + " leads with epoch " + leaderEpoch + ", where ZooKeeper has " + state);
+                    wrong(partition + ": broker " + broker.id() + " received leader " + leader + " with epoch "
+                            + leaderEpoch + " in " + request + ", but ZooKeeper has " + state);
                 }
             }
         }

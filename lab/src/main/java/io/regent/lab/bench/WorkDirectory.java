@@ -45,7 +45,7 @@ final class WorkDirectory {
                 kafkaLogging().toFile().deleteOnExit();
             }
         } catch (IOException e) {
-            throw new CommandFailure("cannot make a directory for the benchmark: " + e.getMessage(), e);
+            throw new CommandFailure("cannot create a directory for the benchmark: " + e.getMessage(), e);
         }
     }
 

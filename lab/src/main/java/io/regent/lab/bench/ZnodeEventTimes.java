@@ -1,13 +1,16 @@
 package io.regent.lab.bench;
 
-import io.regent.lab.bench.broker.ZooKeeperClient;
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
 
 /**
@@ -20,9 +23,17 @@ final class ZnodeEventTimes {
 
     private final List<Expectation> expectations = new ArrayList<>();
 
-    ZnodeEventTimes(ZooKeeperClient client) {
-        client.watch(ControllerZnode.PATH, this::see);
-        client.watch(BrokerZnode.PARENT, this::see);
+    ZnodeEventTimes(CuratorFramework client) {
+        Watcher watcher = this::see;
+        for (String path : List.of(ControllerZnode.PATH, BrokerZnode.PARENT)) {
+            ZooKeeperView.call(
+                    "watch " + path,
+                    () -> client.watchers()
+                            .add()
+                            .withMode(AddWatchMode.PERSISTENT_RECURSIVE)
+                            .usingWatcher(watcher)
+                            .forPath(path));
+        }
     }
 
     private synchronized void see(WatchedEvent event) {

@@ -1,7 +1,6 @@
 package io.regent.lab.bench;
 
 import io.regent.lab.bench.broker.Catalog;
-import io.regent.lab.bench.broker.ZooKeeperClient;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
@@ -10,6 +9,7 @@ import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.Op;
 
 /**
@@ -25,7 +25,7 @@ final class ZooKeeperBaseline {
     private static final int READS_IN_FLIGHT = 1_000;
 
     private final Catalog catalog;
-    private final ZooKeeperClient client;
+    private final CuratorFramework client;
 
     /**
      * The measured times in nanoseconds.
@@ -36,7 +36,7 @@ final class ZooKeeperBaseline {
      */
     record Times(long multiReads, long singleReads, long multiWrites) {}
 
-    ZooKeeperBaseline(Catalog catalog, ZooKeeperClient client) {
+    ZooKeeperBaseline(Catalog catalog, CuratorFramework client) {
         this.catalog = catalog;
         this.client = client;
     }

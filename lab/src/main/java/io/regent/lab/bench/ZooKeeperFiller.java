@@ -1,7 +1,7 @@
 package io.regent.lab.bench;
 
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.lab.bench.broker.Catalog;
-import io.regent.lab.bench.broker.ZooKeeperClient;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.PartitionId;
@@ -17,6 +17,7 @@ import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -39,11 +40,11 @@ final class ZooKeeperFiller {
 
     private final Catalog catalog;
     private final InFlight calls;
-    private final ZooKeeperClient client;
+    private final CuratorFramework client;
     private List<Op> batch = new ArrayList<>();
     private int batchBytes;
 
-    ZooKeeperFiller(Catalog catalog, ZooKeeperClient client) {
+    ZooKeeperFiller(Catalog catalog, CuratorFramework client) {
         this.catalog = catalog;
         this.client = client;
         this.calls = new InFlight(client, WINDOW);
@@ -51,15 +52,23 @@ final class ZooKeeperFiller {
 
     /** Creates the znodes of all topics of the catalog. */
     void fill() {
-        PersistentZnodes.PATHS.forEach(path -> client.createPersistent(path, NO_DATA));
-        client.createPersistent(ClusterIdZnode.PATH, ClusterIdZnode.encode("regent-benchmark-0000w"));
-        client.createPersistent(
+        PersistentZnodes.PATHS.forEach(path -> createIfAbsent(path, NO_DATA));
+        createIfAbsent(ClusterIdZnode.PATH, ClusterIdZnode.encode("regent-benchmark-0000w"));
+        createIfAbsent(
                 FeatureZnode.PATH, FeatureZnode.encode(FinalizedFeatures.none(FinalizedFeatures.CURRENT_FORMAT, true)));
         for (Catalog.Topic topic : catalog.topics()) {
             fill(topic);
         }
         flush();
         calls.await();
+    }
+
+    private void createIfAbsent(String path, byte[] data) {
+        ZooKeeperView.call(
+                "create " + path,
+                () -> client.checkExists().forPath(path) == null
+                        ? client.create().creatingParentsIfNeeded().forPath(path, data)
+                        : path);
     }
 
     private void fill(Catalog.Topic topic) {

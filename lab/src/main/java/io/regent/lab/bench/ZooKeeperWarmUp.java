@@ -1,8 +1,10 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.lab.bench.broker.ZooKeeperClient;
+import io.regent.cli.node.ZooKeeperView;
+import io.regent.lab.bench.broker.Sessions;
 import java.util.List;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.BadVersionException;
@@ -24,47 +26,49 @@ final class ZooKeeperWarmUp {
     private static final int ROUNDS = 1_000;
 
     /** Rounds between two new sessions, which are rarer than other requests and take longer. */
-    private static final int ROUNDS_A_SESSION = 50;
+    private static final int ROUNDS_PER_SESSION = 50;
 
     private static final String ROOT = "/warm-up";
     private static final String NODE = ROOT + "/node";
     private static final int ANY_VERSION = -1;
     private static final byte[] DATA = new byte[100];
 
-    private final ZooKeeperClient client;
+    private final CuratorFramework client;
     private final String connect;
 
     /** @param connect the connect string for further sessions */
-    ZooKeeperWarmUp(ZooKeeperClient client, String connect) {
+    ZooKeeperWarmUp(CuratorFramework client, String connect) {
         this.client = client;
         this.connect = connect;
     }
 
     void run() {
-        client.createPersistent(ROOT, DATA);
-        try (ZooKeeperClient watcher = ZooKeeperClient.connect(connect)) {
+        ZooKeeperView.call("run the warm-up", () -> {
+            client.create().forPath(ROOT, DATA);
+            runRounds();
+            return client.delete().forPath(ROOT);
+        });
+    }
+
+    private void runRounds() throws KeeperException, InterruptedException {
+        try (CuratorFramework session = Sessions.open(connect)) {
+            ZooKeeper watcher = Sessions.handle(session);
             for (int round = 0; round < ROUNDS; round++) {
-                if (round % ROUNDS_A_SESSION == 0) {
+                if (round % ROUNDS_PER_SESSION == 0) {
                     openAndCloseSession();
-                    watcher.watch(ROOT, event -> {});
-                    watcher.client().removeAllWatches(ROOT, WatcherType.Any, false);
-                    watcher.watch(ROOT, event -> {});
+                    watcher.addWatch(ROOT, event -> {}, AddWatchMode.PERSISTENT_RECURSIVE);
+                    watcher.removeAllWatches(ROOT, WatcherType.Any, false);
+                    watcher.addWatch(ROOT, event -> {}, AddWatchMode.PERSISTENT_RECURSIVE);
                 }
-                runTerm(client.client());
+                runTerm(Sessions.handle(client));
             }
-            client.client().delete(ROOT, ANY_VERSION);
-        } catch (KeeperException e) {
-            throw new CommandFailure("cannot warm ZooKeeper up: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while warming ZooKeeper up", e);
         }
     }
 
     /** A broker's session, with its registration. */
     private void openAndCloseSession() {
-        try (ZooKeeperClient broker = ZooKeeperClient.connect(connect)) {
-            broker.createEphemeral(NODE, DATA);
+        try (CuratorFramework broker = Sessions.open(connect)) {
+            Sessions.createEphemeral(broker, NODE, DATA);
         }
     }
 
@@ -86,7 +90,7 @@ final class ZooKeeperWarmUp {
         try {
             zooKeeper.multi(List.of(Op.check(NODE, 1), Op.setData(ROOT, DATA, ANY_VERSION)));
         } catch (BadVersionException refused) {
-            // Expected: this is the commit of a deposed controller.
+            // Expected: this is the commit of a replaced controller.
         }
         zooKeeper.setData(NODE, DATA, 2);
         zooKeeper.multi(List.of(Op.check(ROOT, ANY_VERSION), Op.delete(NODE, ANY_VERSION)));

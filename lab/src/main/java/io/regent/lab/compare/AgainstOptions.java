@@ -14,41 +14,42 @@ final class AgainstOptions {
     @Option(
             names = "--against",
             paramLabel = "HOST:PORT,...",
-            description = "Put this cluster of yours beside them. It is only read, unless --kill-command is given.")
+            description =
+                    "Add this existing cluster to the comparison. It is only read unless --kill-command is given.")
     private String bootstrap;
 
     @Option(
             names = "--kill-command",
             paramLabel = "CMD",
-            description = "Kills a broker of that cluster, as for a drill: with {id}, {host} and {port} filled in.")
+            description = "Shell command that kills a broker of that cluster; {id}, {host} and {port} are substituted.")
     private String killCommand;
 
     @Option(
             names = "--restart-command",
             paramLabel = "CMD",
-            description = "Starts a killed broker of that cluster again.")
+            description = "Shell command that restarts a killed broker of that cluster.")
     private String restartCommand;
 
     @Option(
             names = "--zookeeper",
             paramLabel = "HOST:PORT,...",
-            description = "ZooKeeper of that cluster, if it has one: the controller epoch is read there.")
+            description = "ZooKeeper of that cluster, if any. Used to read the controller epoch.")
     private String zooKeeper;
 
     /**
      * The trial of the user's cluster, with those of the scenarios that can be done to it; empty without such a cluster.
      *
-     * @throws CommandFailure when the options do not go together, or the cluster does not answer or does not fit
+     * @throws CommandFailure when the options conflict, or the cluster does not respond or is unsuitable
      */
     Optional<SystemTrial> trial(List<Scenario> wanted, int rounds) {
         if (bootstrap == null) {
             if (killCommand != null || restartCommand != null || zooKeeper != null) {
-                throw new CommandFailure("--kill-command, --restart-command and --zookeeper go with --against");
+                throw new CommandFailure("--kill-command, --restart-command and --zookeeper require --against");
             }
             return Optional.empty();
         }
         if ((killCommand == null) != (restartCommand == null)) {
-            throw new CommandFailure("--kill-command and --restart-command go together");
+            throw new CommandFailure("--kill-command and --restart-command must be used together");
         }
         ExternalCluster cluster = new ExternalCluster(bootstrap, killCommand, restartCommand, zooKeeper);
         StoredMetadata metadata = MetadataReader.read(cluster, Optional.empty());
@@ -63,7 +64,7 @@ final class AgainstOptions {
     static List<Scenario> kills(List<Scenario> wanted, StoredMetadata metadata) {
         if (metadata.brokers().size() < SystemTrial.BROKERS) {
             throw new CommandFailure("--kill-command needs a cluster of " + SystemTrial.BROKERS
-                    + " brokers or more, not of " + metadata.brokers().size());
+                    + " brokers or more, but this one has " + metadata.brokers().size());
         }
         boolean controllerIsBroker =
                 metadata.brokers().contains(metadata.controller().brokerId());
@@ -72,7 +73,7 @@ final class AgainstOptions {
                 .filter(scenario -> controllerIsBroker || scenario != Scenario.CONTROLLER_KILLED)
                 .toList();
         if (possible.isEmpty()) {
-            throw new CommandFailure("--kill-command kills brokers, and none of these --drills does");
+            throw new CommandFailure("--kill-command is given, but none of the selected --drills kills a broker");
         }
         return possible;
     }

@@ -37,10 +37,10 @@ import picocli.CommandLine.Spec;
         name = "compare",
         description = {
             "Measure Regent and Apache Kafka side by side on this machine.",
-            "Without a subcommand: the start, the memory, five drills and the metadata of Regent, of Kafka in ZooKeeper mode and of Kafka in"
-                    + " KRaft mode, one cluster after the other. Exits 1 when a record is lost, or a cluster does not start or recover.",
+            "Without a subcommand, compares startup time, memory, five drills and stored metadata for"
+                    + " Regent, Kafka in ZooKeeper mode and Kafka in KRaft mode, one cluster at a time. Exits 1 if a record is lost, or a cluster does not start or recover.",
             "",
-            "Without --kafka-home and --kraft-home, a clone of Regent's sources fetches Apache Kafka with Maven."
+            "Without --kafka-home and --kraft-home, a source checkout downloads Apache Kafka with Maven."
         },
         preprocessor = CompareCommand.SubcommandFirst.class,
         subcommands = {CompareStartCommand.class, FailoverCommand.class, ControllerCommand.class, TrafficCommand.class})
@@ -55,14 +55,14 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "1",
-            description = "How often each drill runs; the median counts (default: ${DEFAULT-VALUE}).")
+            description = "Rounds of each drill; the median is reported (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--drills",
             paramLabel = "DRILL,...",
             split = ",",
-            description = "Run only these: ${COMPLETION-CANDIDATES}.")
+            description = "Run only these drills: ${COMPLETION-CANDIDATES}.")
     private List<Scenario> drills = List.of(Scenario.values());
 
     @Mixin
@@ -82,7 +82,7 @@ public final class CompareCommand implements Callable<Integer> {
             if (!Collections.disjoint(words, names)
                     && !names.contains(words.peek())
                     && Collections.disjoint(words, Set.of("-h", "--help"))) {
-                throw new ParameterException(command.commandLine(), "a subcommand comes before its options");
+                throw new ParameterException(command.commandLine(), "the subcommand must come before its options");
             }
             return false;
         }
@@ -96,7 +96,7 @@ public final class CompareCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         List<Scenario> scenarios = drills.stream().distinct().sorted().toList();
         if (scenarios.isEmpty()) {
-            throw new CommandFailure("--drills names no drill");
+            throw new CommandFailure("--drills must name at least one drill");
         }
         List<SystemTrial> trials = trials(scenarios, out);
         ClassArchive.prepare(out::println);

@@ -25,25 +25,21 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "start",
         description = {
-            "Measure how soon a broker serves, and how much memory it takes when idle.",
-            "One broker at a time, alone on a ZooKeeper, on the same JVM with the flags of its own start script:"
-                    + " conf/broker.jvm, and those of kafka-server-start.sh; the two take turns. In each round a broker starts on an empty log directory, and again on"
-                    + " that directory with a topic in it. It serves when it answers a Metadata request, knows"
-                    + " itself as the controller, and leads every partition of the topic.",
+            "Measure a broker's startup time and idle memory.",
+            "Regent and Kafka take turns. Each runs as a single broker on the same JDK, with the JVM flags"
+                    + " of its own start script (conf/broker.jvm, kafka-server-start.sh). In each round a broker starts"
+                    + " on an empty log directory, and again with a topic in it. A start is complete when a Metadata"
+                    + " response names the broker as the controller and as the leader of every partition.",
             "",
-            "Without --kafka-home, a clone of Regent's sources fetches Apache Kafka with Maven into"
-                    + " it-tests/peers/kafka-3.9/target/lib. It runs without logging, Regent with its own."
+            "Without --kafka-home, a source checkout downloads Apache Kafka with Maven into"
+                    + " it-tests/peers/kafka-3.9/target/lib. Kafka runs without logging; Regent logs as usual."
         })
 final class CompareStartCommand implements Runnable {
     private static final int MAX_ROUNDS = 1_000;
     private static final int MAX_IDLE_SECONDS = 3_600;
     private static final int MAX_PARTITIONS = 10_000;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "How often each is started in each way (default: 5).")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Number of rounds (default: 5).")
     private int rounds;
 
     @Option(

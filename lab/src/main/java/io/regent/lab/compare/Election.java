@@ -5,26 +5,29 @@ import io.regent.lab.drill.SystemOptions;
 /** How a kind of cluster chooses and replaces its controller, and what that costs. The times are the defaults. */
 enum Election {
     REGENT(
-            "The first broker to create the znode /controller is the controller, and raises /controller_epoch with it. The others watch the"
+            "The first broker to create the znode /controller becomes the controller and increments /controller_epoch. The others watch the"
                     + " znode, and keep a copy of the metadata.",
-            "Brokers take a peer for dead when its connections close and new ones are refused, or when most of them hear nothing from it for"
-                    + " 2 s. They remove its znode and run at once. The epoch fences the old controller.",
-            "It needs a ZooKeeper, a pause of 2 s already causes a failover, and it has neither all features of Apache Kafka nor its years in"
-                    + " production."),
+            "Brokers declare a peer dead when its connections close and new ones are refused, or when it"
+                    + " does not respond to a majority of them for 2 s. They delete its znode and elect a controller"
+                    + " immediately. The epoch fences the old controller.",
+            "It needs ZooKeeper, a pause of only 2 s causes a failover, and it lacks some of Apache Kafka's"
+                    + " features and its years in production."),
     ZOOKEEPER(
-            "The first broker to create the znode /controller is the controller, and raises /controller_epoch with it. The others watch the"
+            "The first broker to create the znode /controller becomes the controller and increments /controller_epoch. The others watch the"
                     + " znode.",
-            "The znode goes when its owner's ZooKeeper session ends: at once in a controlled shutdown, otherwise 18 s after its last heartbeat."
+            "The znode is deleted when its owner's ZooKeeper session ends: immediately in a controlled shutdown, otherwise 18 s after its last heartbeat."
                     + " The next controller reads all metadata from ZooKeeper. The epoch fences the old one.",
-            "It sits out short pauses and has many years in production. It needs a ZooKeeper, a takeover grows with the number of partitions,"
+            "It tolerates short pauses and has run in production for many years. It needs ZooKeeper,"
+                    + " takeover time grows with the number of partitions,"
                     + " and Apache Kafka 4 has no such mode."),
     KRAFT(
-            "The voters elect the leader of their metadata log. A candidate raises the epoch and needs a majority; each voter has one vote an"
-                    + " epoch, for a log that is at least as far as its own.",
-            "The voters' fetches are their heartbeats: after 2 s without an answer they elect again, and the winner has the metadata already."
+            "The voters elect the leader of their metadata log. A candidate increments the epoch and needs a majority. Each voter votes once per epoch, for a"
+                    + " candidate whose log is at least as up to date as its own.",
+            "The voters' fetches are their heartbeats: after 2 s without a response they hold an election, and the winner already has the metadata."
                     + " A broker's partitions move when the controller has had no heartbeat from it for 9 s.",
-            "It needs no ZooKeeper, a takeover hardly grows with the number of partitions, and Apache Kafka is developed for it. With voters on"
-                    + " nodes of their own, as advised for production, a controller's death stops no writes.");
+            "It needs no ZooKeeper, takeover time hardly grows with the number of partitions, and it is where Apache Kafka's"
+                    + " development continues. With dedicated voters, as recommended for production, a controller"
+                    + " failure does not interrupt writes.");
 
     final String chosen;
     final String replaced;

@@ -23,7 +23,7 @@ final class MetadataReader {
 
     private MetadataReader() {}
 
-    /** @throws CommandFailure when no broker answers, or ZooKeeper does not */
+    /** @throws CommandFailure when no broker responds, or ZooKeeper does not */
     static StoredMetadata read(ClusterUnderTest cluster, Optional<String> topic) {
         StoredMetadata known = fromAnyBroker(cluster.bootstrap(), topic);
         if (known.isKRaft() || cluster.zooKeeper().isEmpty()) {
@@ -47,10 +47,10 @@ final class MetadataReader {
             try (BrokerProbe probe = BrokerProbe.connect(broker.host(), broker.port(), TIMEOUT_MS)) {
                 return from(probe, topic);
             } catch (IOException e) {
-                reason = Objects.requireNonNullElse(e.getMessage(), "it closes the connection");
+                reason = Objects.requireNonNullElse(e.getMessage(), "the connection was closed");
             }
         }
-        throw new CommandFailure("no broker at " + bootstrap + " answers: " + reason);
+        throw new CommandFailure("no broker responds at " + bootstrap + ": " + reason);
     }
 
     private static StoredMetadata from(BrokerProbe probe, Optional<String> topic) throws IOException {

@@ -60,10 +60,10 @@ record Resources(long memoryMb, Path directory, long diskMb, boolean hasPorts) {
     List<String> missing() {
         List<String> missing = new ArrayList<>();
         if (memoryMb < MEMORY_MB) {
-            missing.add(MEMORY_MB + " MB of memory are needed, and " + memoryMb + " are available");
+            missing.add(MEMORY_MB + " MB of memory are needed, but only " + memoryMb + " are available");
         }
         if (diskMb < DISK_MB) {
-            missing.add(DISK_MB + " MB are needed in " + directory + ", and " + diskMb + " can be written");
+            missing.add(DISK_MB + " MB are needed in " + directory + ", but only " + diskMb + " are available");
         }
         if (!hasPorts) {
             missing.add(PORTS + " free TCP ports are needed on the loopback address");

@@ -10,9 +10,9 @@ import java.util.OptionalLong;
 enum Scenario {
     CONTROLLER_KILLED("controller-killed", "The controller is killed", "kill", new Victim.Controller()),
     LEADER_KILLED("leader-killed", "A leader is killed", "kill", new Victim.Follower()),
-    SHUTDOWN("shutdown", "The controller shuts down in order", "stop", new Victim.Controller()),
+    SHUTDOWN("shutdown", "The controller shuts down gracefully", "stop", new Victim.Controller()),
     HANG("hang", "The controller hangs", "hang", new Victim.Controller()),
-    POWER_CUT("power-cut", "The controller loses power and is back at once", "power", new Victim.Controller());
+    POWER_CUT("power-cut", "The controller loses power and restarts immediately", "power", new Victim.Controller());
 
     /** As in any drill: the last victim's JVM compiles its code meanwhile. */
     private static final long PAUSE_MS = 5_000;

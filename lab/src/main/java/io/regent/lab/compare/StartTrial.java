@@ -6,13 +6,12 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.ProcessTable;
 import io.regent.cli.node.Signal;
+import io.regent.lab.node.KafkaClients;
 import io.regent.lab.node.ProcessMemory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -71,7 +70,7 @@ final class StartTrial {
         while (!serves()) {
             cluster.requireAlive(BROKER);
             if (System.nanoTime() - started > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)) {
-                throw new CommandFailure("the broker does not serve after " + TIMEOUT_MS / 1000 + " s (log: "
+                throw new CommandFailure("the broker is not serving after " + TIMEOUT_MS / 1000 + " s (log: "
                         + cluster.files().log(BROKER) + ")");
             }
             LockSupport.parkNanos(PROBE_INTERVAL_NANOS);
@@ -107,16 +106,10 @@ final class StartTrial {
 
     /** Creates the topic for the next start. */
     void createTopic(int withPartitions) {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, withPartitions, (short) 1)))
-                    .all()
-                    .get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        try (Admin admin = new KafkaClients(cluster.bootstrap()).admin(Map.of())) {
+            NewTopic topic = new NewTopic(TOPIC, withPartitions, (short) 1);
+            KafkaClients.await(admin.createTopics(List.of(topic)).all(), "create the topic " + TOPIC);
             partitions = withPartitions;
-        } catch (ExecutionException | TimeoutException e) {
-            throw new CommandFailure("cannot create a topic: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted", e);
         }
     }
 }

@@ -10,7 +10,7 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.TemporaryDirectory;
 import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.RegentLauncher;
-import io.regent.cli.node.ZooKeeperConnection;
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.lab.drill.system.BoundLauncher;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -19,10 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.ZooDefs.Ids;
-import org.apache.zookeeper.ZooKeeper;
 
 /**
  * Runs one broker after the other on one ZooKeeper, each in its own cluster under its own chroot path.
@@ -113,13 +109,8 @@ final class StartTrials implements AutoCloseable {
     }
 
     private static void createPath(String connect, String path) {
-        try (ZooKeeper client = ZooKeeperConnection.open(connect, START_TIMEOUT_MS, START_TIMEOUT_MS)) {
-            client.create(path, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        } catch (KeeperException e) {
-            throw new CommandFailure("cannot create " + path + " in ZooKeeper: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted", e);
+        try (ZooKeeperView view = ZooKeeperView.connect(connect, START_TIMEOUT_MS)) {
+            ZooKeeperView.call("create " + path, () -> view.curator().create().forPath(path));
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * What a cluster has written of its controller and its leaders, at one moment.
+ * A snapshot of what a cluster has stored about its controller and its leaders.
  *
  * @param controller in KRaft mode the leader of the quorum, with the quorum's epoch
  * @param voters the end of each one's metadata log, by id; none in ZooKeeper mode

@@ -31,7 +31,7 @@ final class SystemTrial {
 
     // The defaults of a drill, so that its figures can be held against these.
     private static final int PARTITIONS = 12;
-    private static final long PATIENCE_MS = 120_000;
+    private static final long RECOVERY_TIMEOUT_MS = 120_000;
 
     private static final long KB_IN_MB = 1_024;
 
@@ -103,7 +103,7 @@ final class SystemTrial {
         Workload load = Workload.onNewTopic(
                 PARTITIONS, (short) BROKERS, BROKERS - 1, PARTITIONS * Workload.DEFAULT_RATE_PER_PARTITION, false);
         DrillPlan plan = new DrillPlan(
-                scenarios.stream().map(scenario -> scenario.step(rounds)).toList(), PATIENCE_MS);
+                scenarios.stream().map(scenario -> scenario.step(rounds)).toList(), RECOVERY_TIMEOUT_MS);
         AtomicInteger task = new AtomicInteger();
         Drill drill = Drill.quiet(cluster, load, plan, heading -> begins.accept(task.incrementAndGet()));
         try (CleanUp topics =

@@ -17,8 +17,8 @@ final class ConditionWaiter {
     private final long timeoutMs;
     private final Runnable tick;
 
-    ConditionWaiter(long limitMs, Runnable tick) {
-        this.timeoutMs = limitMs;
+    ConditionWaiter(long timeoutMs, Runnable tick) {
+        this.timeoutMs = timeoutMs;
         this.tick = tick;
     }
 

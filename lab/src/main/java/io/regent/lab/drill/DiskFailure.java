@@ -18,18 +18,19 @@ final class DiskFailure {
         this.victim = victim;
     }
 
-    /** Returns whether all partitions took writes again in time. */
+    /** Returns whether all partitions accepted writes again in time. */
     boolean run() {
         String dir = context.cluster().failDisk(victim, context.workload().topic());
         long failedNanos = System.nanoTime();
-        context.view().println("The log directory " + dir + " of broker " + victim.id() + " fails");
+        context.view().println("Log directory " + dir + " of broker " + victim.id() + " has failed");
         boolean recovered = context.waiter().await(this::othersHaveTakenOver) && takesWrites();
         long afterMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - failedNanos);
         context.view()
                 .println(
                         recovered
-                                ? "Others lead its partitions, and all take writes, after " + afterMs + " ms"
-                                : "Its partitions are not taken over after " + afterMs + " ms");
+                                ? "Other brokers lead its partitions, and all partitions accept writes, after "
+                                        + afterMs + " ms"
+                                : "Its partitions have not recovered after " + afterMs + " ms");
         return recovered;
     }
 

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Runs a drill: creates its topic, lets faults happen under load, and compares the acknowledged records with the log.
+ * Runs a drill: creates its topic, injects faults under load, and compares the acknowledged records with the log.
  *
  * <p>Run once, by one thread.
  */
@@ -51,7 +51,7 @@ public final class Drill {
     private final DrillPlan plan;
     private final DrillView view;
     private final DrillClients kafka;
-    private final ConditionWaiter patience;
+    private final ConditionWaiter waiter;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean hasTopics;
     private volatile boolean cancelled;
@@ -67,7 +67,7 @@ public final class Drill {
         this.plan = plan;
         this.view = view;
         this.kafka = new DrillClients(cluster.bootstrap(), workload);
-        this.patience = new ConditionWaiter(plan.timeoutMs(), this::tick);
+        this.waiter = new ConditionWaiter(plan.timeoutMs(), this::tick);
     }
 
     /** @throws CommandFailure when the drill cannot run; failures of the cluster are in the result instead */
@@ -104,13 +104,13 @@ public final class Drill {
                 TransferLoad transfers =
                         workload.transactions() ? new TransferLoad(cluster.bootstrap(), workload.topic()) : null) {
             DrillContext context = new DrillContext(
-                    cluster, workload, ledger, observer, Optional.ofNullable(watch), writer, patience, view);
+                    cluster, workload, ledger, observer, Optional.ofNullable(watch), writer, waiter, view);
             awaitHealth(context);
             startLoad(ledger, load, consumer);
             Optional.ofNullable(transfers).ifPresent(this::startTransfers);
             List<RoundResult> rounds = new ArrayList<>();
             for (Step step : plan.steps()) {
-                for (int number = 1; number <= step.rounds() && mayGoOn(rounds); number++) {
+                for (int number = 1; number <= step.rounds() && mayContinue(rounds); number++) {
                     rounds.add(round(context, step, number));
                 }
             }
@@ -122,7 +122,7 @@ public final class Drill {
     public void deleteTopics() {
         cancelled = true;
         try {
-            // A client that still runs would have the cluster create them again.
+            // A client that is still running would auto-create the topics again.
             var unused = ended.await(CANCEL_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -135,13 +135,13 @@ public final class Drill {
     private void requireReachable() {
         try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), cluster.voters(), workload.topic())) {
             if (observer.observe().isEmpty()) {
-                throw new CommandFailure("no broker at " + cluster.bootstrap() + " answers");
+                throw new CommandFailure("no broker responds at " + cluster.bootstrap());
             }
         }
     }
 
     /** If the cluster did not recover, nothing more is done to it. */
-    private static boolean mayGoOn(List<RoundResult> rounds) {
+    private static boolean mayContinue(List<RoundResult> rounds) {
         return rounds.isEmpty() || rounds.getLast().recovered();
     }
 
@@ -149,29 +149,31 @@ public final class Drill {
         consumer.start();
         load.start();
         view.load(new Status(ledger, load, consumer));
-        boolean flows = patience.await(() -> ledger.allAcknowledgedSomething() && consumer.distinct() > 0);
+        boolean flows = waiter.await(() -> ledger.allAcknowledgedSomething() && consumer.distinct() > 0);
         if (!flows) {
             String error = load.lastError().isEmpty() ? consumer.lastError() : load.lastError();
-            throw new CommandFailure("records do not flow before any fault" + (error.isEmpty() ? "" : ": " + error));
+            throw new CommandFailure("cannot produce and consume records, even before the first fault"
+                    + (error.isEmpty() ? "" : ": " + error));
         }
     }
 
     private void startTransfers(TransferLoad transfers) {
         view.println("Transactions: " + TransferLoad.DESCRIPTION);
-        transfers.start(patience::await);
+        transfers.start(waiter::await);
     }
 
     private RoundResult round(DrillContext context, Step step, int number) {
         awaitHealth(context);
         balance();
-        patience.sleep(step.pauseMs());
+        waiter.sleep(step.pauseMs());
         BrokerView before = awaitHealth(context);
         ActiveController controller =
                 context.controllerWatch().map(ControllerWatch::controller).orElse(before.controller());
         BrokerAddress victim = choose(step.victim().in(number), before, controller);
         boolean recovered = !step.diskFailsIn(number) || new DiskFailure(context, victim).run();
         BrokerView atFault = context.observer().observeWithout(victim).orElse(before);
-        FailureRules rules = new FailureRules(
+        FailureRules rules =
+                new FailureRules(
                 DrillClients.settingsOf(cluster.bootstrap(), victim.id()),
                 before.live().size());
         DrillRound round = new DrillRound(context, step, number, atFault, controller, victim, rules);
@@ -179,35 +181,35 @@ public final class Drill {
         view.println(round.expectation());
         view.println("");
         RoundResult result = recovered ? round.run() : round.givenUp();
-        patience.sleep(QUIET_MS);
+        waiter.sleep(QUIET_MS);
         return result;
     }
 
     /** Moves leaders back to the preferred replicas, or the last victim would lead nothing at the next fault. */
     private void balance() {
         List<String> error = new ArrayList<>();
-        boolean balanced = patience.await(() -> {
+        boolean balanced = waiter.await(() -> {
             error.clear();
             kafka.electPreferredLeaders().ifPresent(error::add);
             return error.isEmpty();
         });
         if (!balanced) {
-            throw new CommandFailure("the leaders of " + workload.topic()
-                    + " do not go back to the preferred replicas: " + error.getFirst());
+            throw new CommandFailure(
+                    "cannot elect the preferred leaders of " + workload.topic() + ": " + error.getFirst());
         }
     }
 
     private BrokerView awaitHealth(DrillContext context) {
         BrokerView[] last = new BrokerView[1];
-        boolean healthy = patience.await(() -> {
+        boolean healthy = waiter.await(() -> {
             last[0] = context.observer().observe().orElse(null);
             return last[0] != null && last[0].healthy(workload.partitions());
         });
         if (!healthy) {
             throw new CommandFailure(
                     last[0] == null
-                            ? "no broker at " + cluster.bootstrap() + " answers"
-                            : "the cluster is not healthy before a fault: "
+                            ? "no broker responds at " + cluster.bootstrap()
+                            : "the cluster is not healthy, so the next fault is not injected: "
                                     + (last[0].controller().exists()
                                             ? "not every replica of " + workload.topic() + " is in sync"
                                             : "there is no active controller"));
@@ -221,7 +223,8 @@ public final class Drill {
             case Victim.Leader l -> before.partitions().get(0).leader();
             case Victim.Follower f ->
                 before.leadsMostBesides(controller.brokerId())
-                        .orElseThrow(() -> new CommandFailure("only the controller is live: there is no follower"));
+                        .orElseThrow(() -> new CommandFailure(
+                                "cannot choose a follower as victim: the controller is the only live broker"));
             case Victim.Broker broker -> broker.id();
             case Victim.Each each -> throw new IllegalStateException("a round has one kind of victim");
         };
@@ -240,16 +243,16 @@ public final class Drill {
             Optional<TransferLoad> transfers,
             List<RoundResult> rounds) {
         view.println("");
-        view.println("Reading everything back");
+        view.println("Reading all records back");
         load.finish();
         view.load(null);
-        Optional<TransferVerdict> transferred = transfers.map(running -> running.finish(patience::await));
+        Optional<TransferVerdict> transferred = transfers.map(running -> running.finish(waiter::await));
         ReadBack readBack = kafka.readBack(this::tick);
         Verdict verdict = Verifier.verify(ledger.writes(), readBack);
         long inLog = ledger.partitions().stream()
                 .mapToLong(partition -> readBack.distinct(partition.partition()))
                 .sum();
-        patience.await(() -> consumer.distinct() >= inLog, CATCH_UP_MS);
+        waiter.await(() -> consumer.distinct() >= inLog, CATCH_UP_MS);
         return new DrillResult(
                 cluster.description(),
                 workload,

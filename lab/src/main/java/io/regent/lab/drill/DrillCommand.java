@@ -31,21 +31,21 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** {@code regent drill}: lets nodes fail under load, the controller's by default, and shows the timeline. */
+/** {@code regent drill}: injects faults under load, by default into the controller, and shows the timeline. */
 @Command(
         name = "drill",
         description = {
-            "Kill the controller under load, or let another --fault happen, show the timeline, and check that no acknowledged"
-                    + " record is lost.",
-            "Without --bootstrap it runs on a cluster of its own, which is deleted afterwards. Exits 1 when a record is lost,"
-                    + " the cluster does not recover, or does something else than expected.",
+            "Kill the controller under load (or inject another --fault), show the failover timeline, and"
+                    + " verify that no acknowledged record is lost.",
+            "Without --bootstrap, the drill starts a temporary cluster and deletes it afterwards. Exits 1 if"
+                    + " a record is lost, or if the cluster does not recover or does not behave as expected.",
             "",
-            "On another cluster: --bootstrap HOST:PORT --kill-command 'ssh {host} pkill -9 -f kafka.Kafka'. The"
-                    + " commands are run by the shell, with {id}, {host} and {port} filled in, also as REGENT_BROKER_ID,"
-                    + " REGENT_BROKER_HOST and REGENT_BROKER_PORT."
+            "On an existing cluster: --bootstrap HOST:PORT --kill-command 'ssh {host} pkill -9 -f kafka.Kafka'. The"
+                    + " shell runs the commands with {id}, {host} and {port} substituted. The same values are in the"
+                    + " variables REGENT_BROKER_ID, REGENT_BROKER_HOST and REGENT_BROKER_PORT."
         })
 public final class DrillCommand implements Callable<Integer> {
-    /** The options that a file has in the line of each fault. */
+    /** The options that a drill file sets per fault. */
     private static final List<String> FAULT = List.of("--fault", "--kills");
 
     @Mixin
@@ -54,20 +54,21 @@ public final class DrillCommand implements Callable<Integer> {
     @Option(
             names = "--kills",
             paramLabel = "N",
-            description = "Kills or other faults, one after the other (default: 1, or 3 for --fault zookeeper).")
+            description = "Number of kills or other faults, run in sequence (default: 1, or 3 for --fault zookeeper).")
     private Integer kills;
 
     @Option(
             names = "--plan",
             paramLabel = "FILE",
-            description = "Run the drill that this file describes: a line for each fault, and lines with options.")
+            description = "Run the drill described in this file: one line per fault, plus lines with options.")
     private Path planFile;
 
     @Option(
             names = "--failing-disks",
-            description = "Before the first kill and each fourth one after it, one of the victim's two log directories"
-                    + " becomes unusable, and other brokers must lead its partitions. It is repaired before the broker starts"
-                    + " again.")
+            description =
+                    "Fail one of the victim's two log directories before the first kill and every fourth kill after"
+                            + " it. Other brokers must take over its partitions. The directory is repaired before the broker"
+                            + " restarts.")
     private boolean failingDisks;
 
     @Mixin
@@ -76,7 +77,7 @@ public final class DrillCommand implements Callable<Integer> {
     @Option(
             names = "--override",
             paramLabel = "KEY=VALUE",
-            description = "A broker setting for the drill's own cluster; may be repeated.")
+            description = "A broker setting for the temporary cluster; may be repeated.")
     private Map<String, String> overrides = new LinkedHashMap<>();
 
     @Option(
@@ -88,30 +89,33 @@ public final class DrillCommand implements Callable<Integer> {
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description =
-                    "The mode of Apache Kafka: ${COMPLETION-CANDIDATES} (default: zookeeper, with --kafka-home)."
-                            + " Without --kafka-home, a clone of Regent's sources fetches Kafka 3.9 for the one and 4.4 for the other with Maven.")
+            description = "The mode of Apache Kafka: ${COMPLETION-CANDIDATES} (default: zookeeper, with --kafka-home)."
+                    + " Without --kafka-home, a source checkout downloads Kafka with Maven: 3.9 for zookeeper, 4.4 for"
+                    + " kraft.")
     private KafkaMode mode;
 
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT,...",
-            description = "Run the drill on this cluster instead of one of its own.")
+            description = "Run the drill on this existing cluster instead of a temporary one.")
     private String bootstrap;
 
-    @Option(names = "--kill-command", paramLabel = "CMD", description = "Kills a broker of that cluster.")
+    @Option(
+            names = "--kill-command",
+            paramLabel = "CMD",
+            description = "Shell command that kills a broker of that cluster.")
     private String killCommand;
 
     @Option(
             names = "--restart-command",
             paramLabel = "CMD",
-            description = "Starts a killed broker of that cluster again.")
+            description = "Shell command that restarts a killed broker of that cluster.")
     private String restartCommand;
 
     @Option(
             names = "--zookeeper",
             paramLabel = "HOST:PORT,...",
-            description = "ZooKeeper of that cluster, if it has one: the election is then seen to the millisecond.")
+            description = "ZooKeeper of that cluster, if any. Lets the drill time the election to the millisecond.")
     private String zooKeeper;
 
     @Spec
@@ -156,10 +160,10 @@ public final class DrillCommand implements Callable<Integer> {
         }
     }
 
-    /** Reads the options again, those of the file first: the command line has the last word. */
+    /** Reads the options again, those of the file first: the command line takes precedence. */
     private void takeOptions(DrillFile file) {
         CommandLine commandLine = spec.commandLine();
-        requireNoneOf(FAULT, commandLine.getParseResult(), "does not go with --plan: the file says what happens");
+        requireNoneOf(FAULT, commandLine.getParseResult(), "cannot be used with --plan: the file defines the faults");
         checkOptions(file, planFile);
         List<String> typed = commandLine.getParseResult().originalArgs();
         List<String> arguments = new ArrayList<>(file.options());
@@ -172,8 +176,8 @@ public final class DrillCommand implements Callable<Integer> {
         try {
             ParseResult parsed =
                     new CommandLine(new DrillCommand()).parseArgs(file.options().toArray(String[]::new));
-            requireNoneOf(FAULT, parsed, "belongs to one fault, and " + name + " has it in a line of its own");
-            requireNoneOf(List.of("--plan"), parsed, "cannot be in a file itself: " + name);
+            requireNoneOf(FAULT, parsed, "belongs to one fault, but " + name + " has it on a line without a fault");
+            requireNoneOf(List.of("--plan"), parsed, "cannot be used inside a drill file: " + name);
         } catch (ParameterException e) {
             throw new CommandFailure("in " + name + ": " + e.getMessage(), e);
         }
@@ -187,7 +191,7 @@ public final class DrillCommand implements Callable<Integer> {
         }
     }
 
-    /** The cluster to start; empty when there is one. */
+    /** The cluster to start; empty if the drill runs on an existing one. */
     private Optional<ClusterShape> ownShape(DrillPlan plan) {
         if (bootstrap != null) {
             options.checkLoad(Short.MAX_VALUE);
@@ -211,12 +215,10 @@ public final class DrillCommand implements Callable<Integer> {
 
     private void check(DrillPlan plan) {
         if (bootstrap == null && (killCommand != null || restartCommand != null || zooKeeper != null)) {
-            throw new CommandFailure("--kill-command, --restart-command and --zookeeper go with --bootstrap");
+            throw new CommandFailure("--kill-command, --restart-command and --zookeeper require --bootstrap");
         }
         if (failingDisks && (bootstrap != null || mode == KafkaMode.kraft)) {
-            throw new CommandFailure(
-                    "--failing-disks is for a cluster of the drill's own with ZooKeeper, not with --bootstrap or"
-                            + " --mode kraft");
+            throw new CommandFailure("--failing-disks cannot be used with --bootstrap or --mode kraft");
         }
         if (mode == KafkaMode.kraft) {
             options.requireNoZooKeeper(plan);
@@ -230,27 +232,28 @@ public final class DrillCommand implements Callable<Integer> {
         List<Fault> faults = plan.steps().stream().map(Step::fault).toList();
         for (Fault fault : faults) {
             if (fault.needs().contains(Need.OWN_CLUSTER)) {
-                throw new CommandFailure(
-                        "--fault " + fault.name() + " needs a cluster of the drill's own, not --bootstrap: the drill"
-                                + " reaches neither processes nor connections of another one");
+                throw new CommandFailure("--fault " + fault.name()
+                        + " cannot be used with --bootstrap: the drill does not control the processes or the network of an"
+                        + " existing cluster");
             }
             if (fault.needs().contains(Need.ZOOKEEPER) && zooKeeper == null) {
-                throw new CommandFailure("--fault " + fault.name() + " needs the cluster's --zookeeper");
+                throw new CommandFailure(
+                        "--fault " + fault.name() + " requires --zookeeper when used with --bootstrap");
             }
         }
         boolean kills = faults.stream().anyMatch(fault -> fault.needs().contains(Need.VICTIM));
         if (kills && killCommand == null) {
             throw new CommandFailure(
-                    "--bootstrap needs a --kill-command: the drill cannot reach that cluster's processes");
+                    "--bootstrap requires --kill-command: the drill cannot kill that cluster's brokers itself");
         }
         if (kafkaHome != null || mode != null || !overrides.isEmpty() || options.choosesZooKeepers()) {
             throw new CommandFailure(
-                    "--kafka-home, --mode and --override are for a cluster of the drill's own, not with --bootstrap; so is"
-                            + " --zookeepers");
+                    "--kafka-home, --mode, --override and --zookeepers cannot be used with --bootstrap");
         }
         int rounds = plan.steps().stream().mapToInt(Step::rounds).sum();
         if (kills && rounds > 1 && restartCommand == null) {
-            throw new CommandFailure("--kills above 1 needs a --restart-command, or soon there is no broker left");
+            throw new CommandFailure(
+                    "--kills above 1 requires --restart-command: otherwise the cluster runs out of brokers");
         }
     }
 }

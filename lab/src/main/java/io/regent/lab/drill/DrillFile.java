@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A drill that was written down: a line for each fault, in order, and lines with options of the whole drill. They are the words of
- * the command line.
+ * A drill described in a file: one line per fault, in sequence, and lines with options for the whole drill. The syntax is
+ * that of the command line.
  *
  * <p>Immutable; any thread.
  *
@@ -27,9 +27,9 @@ record DrillFile(List<String> options, List<List<String>> faults) {
         try {
             return parse(Files.readAllLines(file), file.toString());
         } catch (NoSuchFileException e) {
-            throw new CommandFailure("there is no file " + file, e);
+            throw new CommandFailure("no such file: " + file, e);
         } catch (CharacterCodingException e) {
-            throw new CommandFailure(file + " is not a text in UTF-8", e);
+            throw new CommandFailure(file + " is not UTF-8 text", e);
         } catch (IOException e) {
             throw new CommandFailure("cannot read " + file + ": " + e.getMessage(), e);
         }
@@ -50,7 +50,7 @@ record DrillFile(List<String> options, List<List<String>> faults) {
             }
         }
         if (faults.isEmpty()) {
-            throw new CommandFailure(name + " has no fault: a line such as: kill --victim leader");
+            throw new CommandFailure(name + " has no fault; add a line such as: kill --victim leader");
         }
         return new DrillFile(List.copyOf(options), List.copyOf(faults));
     }

@@ -28,13 +28,14 @@ final class DrillOptions {
     @Option(
             names = "--brokers",
             paramLabel = "N",
-            description = "Brokers of the drill's own cluster (default: 3, or 4 for a fault that needs more).")
+            description = "Number of brokers in the temporary cluster (default: 3, or 4 for a fault that needs more).")
     private Integer brokers;
 
     @Option(
             names = "--zookeepers",
             paramLabel = "N",
-            description = "ZooKeeper servers of the drill's own cluster (default: 1, or 3 for --fault zookeeper).")
+            description =
+                    "Number of ZooKeeper servers in the temporary cluster (default: 1, or 3 for --fault zookeeper).")
     private Integer zooKeepers;
 
     @Option(
@@ -61,13 +62,13 @@ final class DrillOptions {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Records a second over all partitions (default: 50 a partition).")
+            description = "Records per second across all partitions (default: 50 per partition).")
     private Long rate;
 
     @Option(
             names = "--transactions",
-            description = "Also run transfers between partitions in transactions, and check that each order is carried"
-                    + " out once, the sum is unchanged, and nothing aborted is visible.")
+            description = "Also run transactional transfers between partitions, and verify that each order is processed"
+                    + " exactly once, the total is unchanged, and no aborted record is visible.")
     private boolean transactions;
 
     @Mixin
@@ -77,10 +78,10 @@ final class DrillOptions {
             names = "--patience",
             paramLabel = "SECONDS",
             defaultValue = "120",
-            description = "The longest wait for the cluster to recover (default: 120).")
-    private int patienceSeconds;
+            description = "How long to wait for the cluster to recover (default: 120).")
+    private int recoveryTimeoutSeconds;
 
-    @Option(names = "--keep", description = "Keep the directory of the drill's cluster, with its logs.")
+    @Option(names = "--keep", description = "Keep the directory of the temporary cluster, including its logs.")
     private boolean keep;
 
     /**
@@ -91,13 +92,13 @@ final class DrillOptions {
      * @throws CommandFailure naming the wrong option
      */
     DrillPlan plan(Integer kills, Optional<DrillFile> file) {
-        requireWithin("--patience", patienceSeconds, 1, Integer.MAX_VALUE / 1_000);
+        requireWithin("--patience", recoveryTimeoutSeconds, 1, Integer.MAX_VALUE / 1_000);
         List<Step> steps = file.isEmpty()
                 ? List.of(fault.step(kills, fault))
                 : file.get().faults().stream()
                         .map(words -> PlannedFault.parse(words, fault))
                         .toList();
-        return new DrillPlan(steps, patienceSeconds * 1_000L);
+        return new DrillPlan(steps, recoveryTimeoutSeconds * 1_000L);
     }
 
     /**
@@ -128,10 +129,10 @@ final class DrillOptions {
         checkLoad(size);
         plan.steps().forEach(step -> requireWithin("--victims", step.fault().victims(), 1, size));
         if (needs(plan, Need.ENSEMBLE) && servers < ENSEMBLE) {
-            throw new CommandFailure("--fault zookeeper needs an ensemble: --zookeepers " + ENSEMBLE);
+            throw new CommandFailure("--fault zookeeper needs an ensemble: use --zookeepers " + ENSEMBLE);
         }
         if (failingDisks && smallDisk) {
-            throw new CommandFailure("--failing-disks does not go with --fault disk");
+            throw new CommandFailure("--failing-disks cannot be used with --fault disk");
         }
         if ((failingDisks || smallDisk) && replicationFactor < 2) {
             throw new CommandFailure((failingDisks ? "--failing-disks" : "--fault disk")
@@ -139,22 +140,22 @@ final class DrillOptions {
         }
         if (needs(plan, Need.SPARE_BROKER) && size <= replicationFactor) {
             throw new CommandFailure(
-                    "--fault reassign needs more brokers than replicas: --brokers " + (replicationFactor + 1));
+                    "--fault reassign needs more brokers than replicas: use --brokers " + (replicationFactor + 1));
         }
         return new ClusterShape(
                 size, servers, failingDisks || smallDisk ? 2 : 1, needs(plan, Need.LINKS), smallDisk, overrides, keep);
     }
 
-    /** @throws CommandFailure when a fault or an option needs a ZooKeeper, which a cluster in KRaft mode has not */
+    /** @throws CommandFailure when a fault or an option needs a ZooKeeper, which KRaft mode does not have */
     void requireNoZooKeeper(DrillPlan plan) {
         for (Step step : plan.steps()) {
             if (step.fault().needs().contains(Need.ZOOKEEPER)) {
                 throw new CommandFailure(
-                        "--fault " + step.fault().name() + " needs a ZooKeeper, and KRaft mode has none");
+                        "--fault " + step.fault().name() + " needs ZooKeeper and cannot be used in KRaft mode");
             }
         }
         if (zooKeepers != null) {
-            throw new CommandFailure("--zookeepers is for a cluster with ZooKeeper, and KRaft mode has none");
+            throw new CommandFailure("--zookeepers cannot be used in KRaft mode");
         }
     }
 
@@ -162,7 +163,7 @@ final class DrillOptions {
         return plan.steps().stream().anyMatch(step -> step.fault().needs().contains(need));
     }
 
-    /** Whether the user has chosen something about a cluster of the drill's own. */
+    /** Whether {@code --zookeepers} was given. */
     boolean choosesZooKeepers() {
         return zooKeepers != null;
     }

@@ -3,7 +3,6 @@ package io.regent.lab.drill;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ActiveController;
 import io.regent.lab.drill.fault.Expectation;
-import io.regent.lab.drill.fault.Expectation.Controller;
 import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Fault.Effect;
@@ -11,7 +10,6 @@ import io.regent.lab.drill.fault.Scene;
 import io.regent.lab.drill.fault.Situation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
-import io.regent.lab.drill.load.PartitionLedger;
 import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.observe.ConnectionWatch;
 import io.regent.lab.drill.report.Moment;
@@ -19,20 +17,13 @@ import io.regent.lab.drill.report.RoundResult;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-import org.apache.zookeeper.ZooKeeper;
+import org.apache.curator.framework.CuratorFramework;
 
 /**
  * One fault with its timeline, until it is undone and all replicas are in sync again.
@@ -41,13 +32,7 @@ import org.apache.zookeeper.ZooKeeper;
  * threads.
  */
 final class DrillRound implements Scene {
-    /** How many partition numbers fit on one line of a timeline. */
-    private static final int MAX_LISTED_PARTITIONS = 24;
-
-    /** By then the connection to a dead process has closed. The connection to a lost host may never close. */
-    private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** Up to so many intervals between two records, a gap is the jitter of a healthy cluster. */
+    /** A gap of up to this many intervals between records is normal jitter in a healthy cluster. */
     private static final int USUAL_INTERVALS = 4;
 
     /** A Kafka broker exits after each start until its old session has ended, which takes a few starts. */
@@ -61,7 +46,6 @@ final class DrillRound implements Scene {
     private final ActiveController controllerBefore;
     private final Expectation expected;
     private final List<Integer> interrupted;
-    private final Set<Integer> markedWritable = new HashSet<>();
     private final Map<BrokerAddress, Integer> supervisedStarts = new LinkedHashMap<>();
     private FailoverTimeline timeline;
     private int shown;
@@ -105,9 +89,9 @@ final class DrillRound implements Scene {
                         + context.workload().partitions() + " partitions");
     }
 
-    /** What should happen, for people. */
+    /** The expected outcome, as a sentence. */
     String expectation() {
-        return "Expected: " + expected.text() + ", as " + expected.rule();
+        return "Expected: " + expected.text() + ", because " + expected.rule();
     }
 
     private boolean victimWasController() {
@@ -117,12 +101,13 @@ final class DrillRound implements Scene {
     RoundResult run() {
         Fault fault = step.fault();
         boolean recovered;
-        try (ConnectionWatch witness = new ConnectionWatch(victim, this::connectionClosed)) {
+        try (ConnectionWatch connection = new ConnectionWatch(victim, this::connectionClosed)) {
             strike(fault);
             recovered = awaitRecovery();
         } catch (IOException e) {
             throw new CommandFailure(
-                    "broker " + victim.id() + " at " + victim.address() + " accepts no connection: " + e.getMessage(),
+                    "broker " + victim.id() + " at " + victim.address() + " does not accept connections: "
+                            + e.getMessage(),
                     e);
         }
         if (!recovered) {
@@ -133,7 +118,7 @@ final class DrillRound implements Scene {
         recovered &= fault.undo(this);
         context.controllerWatch().ifPresent(watch -> watch.listen(null));
         context.ledger().noteSilenceUntil(System.nanoTime());
-        // The producer's requests to a silent broker wait until it answers again. That says nothing of the partition.
+        // The producer's requests to a silent broker wait until it responds again, so later gaps are not outages.
         return result(recovered, fault.effect() == Effect.SILENCE ? gapsUntilRecovery : longestGaps());
     }
 
@@ -168,7 +153,7 @@ final class DrillRound implements Scene {
         timeline.mark(
                 Stage.GAVE_UP,
                 now,
-                "no broker is killed, as the cluster did not recover from the failed log directory");
+                "no broker was killed, because the cluster did not recover from the failed log directory");
         show();
         return result(false, longestGaps());
     }
@@ -177,14 +162,14 @@ final class DrillRound implements Scene {
         begin();
         fault.strike(this);
         if (fault.effect() != Effect.DEATH) {
-            // What was acknowledged until now does not show how the cluster does with the fault.
+            // What was acknowledged until now does not show how the cluster handles the fault.
             context.ledger().died(System.nanoTime());
         }
     }
 
     @Override
-    public ZooKeeper zooKeeperSession() {
-        return context.controllerWatch().orElseThrow().client();
+    public CuratorFramework zooKeeperSession() {
+        return context.controllerWatch().orElseThrow().curator();
     }
 
     @Override
@@ -200,136 +185,25 @@ final class DrillRound implements Scene {
         FailoverTimeline marks = timeline;
         if (marks != null
                 && marks.markOnce(
-                        Stage.NOTICED, nanos, "a client, whose connection to broker " + victim.id() + " closed")
+                        Stage.NOTICED, nanos, "by a client: its connection to broker " + victim.id() + " closed")
                 && step.fault().effect() == Effect.DEATH) {
             context.ledger().died(nanos);
         }
     }
 
     private boolean awaitRecovery() {
-        boolean recovered = await(this::lookForRecovery);
+        RecoveryDetector detector = new RecoveryDetector(
+                context, timeline, step.fault().effect(), expected, victim, controllerBefore, interrupted);
+        boolean recovered = await(() -> detector.poll(this::show));
         if (!recovered) {
             timeline.mark(
                     Stage.GAVE_UP,
                     System.nanoTime(),
-                    "not every partition takes writes again after "
+                    "some partitions still do not accept writes after "
                             + context.waiter().timeoutMs() / 1_000 + " s");
         }
         show();
         return recovered;
-    }
-
-    private boolean lookForRecovery() {
-        Optional<BrokerView> seen = context.observer().observeWithout(victim);
-        long now = System.nanoTime();
-        seen.ifPresent(metadata -> markMetadataChanges(metadata, now));
-        boolean writable = switch (step.fault().effect()) {
-            // A dying process may still acknowledge a write or two.
-            case DEATH ->
-                (timeline.reached(Stage.NOTICED) || now - timeline.killedNanos() > NOTICE_NANOS)
-                        && markWritable(seen.orElse(null));
-            case SILENCE -> {
-                seen.ifPresent(this::writeToNewLeaders);
-                yield markWritable(seen.orElse(null));
-            }
-            case NONE -> context.ledger().partitions().stream().allMatch(this::takesWrites);
-        };
-        show();
-        return writable
-                && (!expected.otherLeaders() || timeline.reached(Stage.LEADERS_MOVED))
-                && (expected.controller() != Controller.ELECTED || timeline.reached(Stage.ELECTED))
-                && timeline.markOnce(
-                        Stage.RECOVERED,
-                        step.fault().effect() == Effect.NONE ? now : lastWritableNanos(),
-                        "all " + context.workload().partitions() + " partitions take writes");
-    }
-
-    private boolean takesWrites(PartitionLedger partition) {
-        return partition.writableAgainNanos() != 0;
-    }
-
-    /** The producer still waits for the silent broker, so somebody else has to find out that others take its writes. */
-    private void writeToNewLeaders(BrokerView metadata) {
-        for (int partition : interrupted) {
-            BrokerView.PartitionView view = metadata.partitions().get(partition);
-            PartitionLedger ledger = context.ledger().partition(partition);
-            if (view != null
-                    && view.leader() != victim.id()
-                    && !view.isr().contains(victim.id())
-                    && metadata.live().containsKey(view.leader())
-                    && !takesWrites(ledger)) {
-                context.writer().write(metadata.live().get(view.leader()), ledger);
-            }
-        }
-    }
-
-    private void markMetadataChanges(BrokerView metadata, long now) {
-        ActiveController controller = metadata.controller();
-        boolean watched = context.controllerWatch().isPresent();
-        if (!watched
-                && victimWasController()
-                && controller.exists()
-                && controller.brokerId() != victim.id()
-                && !timeline.reached(Stage.ELECTED)) {
-            timeline.mark(Stage.ELECTED, now, controller.brokerId(), TermMarks.text(controllerBefore, controller));
-        }
-        if (expected.otherLeaders()
-                && metadata.ledWithout(victim.id(), context.workload().partitions())) {
-            timeline.markOnce(
-                    Stage.LEADERS_MOVED,
-                    now,
-                    interrupted.size() + " partitions, by the metadata of broker "
-                            + metadata.source().id());
-        }
-    }
-
-    /**
-     * Marks the partitions that have taken a write since the last call, grouped by leader. Returns whether all of them have.
-     * Partitions that the victim only followed count as well: their writes wait until the victim leaves the ISR.
-     */
-    private boolean markWritable(BrokerView metadata) {
-        SortedMap<Integer, List<PartitionLedger>> newByLeader = new TreeMap<>();
-        for (PartitionLedger partition : context.ledger().partitions()) {
-            if (partition.writableAgainNanos() != 0 && markedWritable.add(partition.partition())) {
-                newByLeader
-                        .computeIfAbsent(leaderOf(metadata, partition.partition()), leader -> new ArrayList<>())
-                        .add(partition);
-            }
-        }
-        newByLeader.forEach(this::markWritable);
-        return markedWritable.size() == context.workload().partitions();
-    }
-
-    private void markWritable(int leader, List<PartitionLedger> partitions) {
-        long last = partitions.stream()
-                .mapToLong(PartitionLedger::writableAgainNanos)
-                .max()
-                .orElseThrow();
-        String numbers = partitions.stream()
-                .limit(MAX_LISTED_PARTITIONS)
-                .map(partition -> Integer.toString(partition.partition()))
-                .collect(Collectors.joining(", "));
-        int rest = partitions.size() - MAX_LISTED_PARTITIONS;
-        timeline.mark(
-                Stage.WRITABLE,
-                last,
-                (partitions.size() == 1 ? "partition " : "partitions ")
-                        + numbers
-                        + (rest > 0 ? " and " + rest + " more" : "")
-                        + (leader < 0 ? "" : ", led by broker " + leader));
-    }
-
-    private static int leaderOf(BrokerView metadata, int partition) {
-        BrokerView.PartitionView led =
-                metadata == null ? null : metadata.partitions().get(partition);
-        return led == null ? ActiveController.NO_BROKER : led.leader();
-    }
-
-    private long lastWritableNanos() {
-        return context.ledger().partitions().stream()
-                .mapToLong(PartitionLedger::writableAgainNanos)
-                .max()
-                .orElse(timeline.killedNanos());
     }
 
     @Override
@@ -371,7 +245,7 @@ final class DrillRound implements Scene {
         show();
     }
 
-    /** The first mark is the fault itself, even if a watch has seen its effect before the call returned that caused it. */
+    /** The first mark is the fault itself, even if a watch saw its effect before the call that caused it returned. */
     private long markNanos() {
         return shown == 0 ? timeline.killedNanos() : System.nanoTime();
     }
@@ -394,7 +268,7 @@ final class DrillRound implements Scene {
     @Override
     public void startSupervised(BrokerAddress broker) {
         boolean again = supervisedStarts.merge(broker, 1, Integer::sum) > 1;
-        mark(Stage.RESTARTED, broker, cluster().restart(broker) + (again ? ", after it had exited" : ""));
+        mark(Stage.RESTARTED, broker, cluster().restart(broker) + (again ? ", because it had exited" : ""));
     }
 
     private void restartExitedBrokers() {
@@ -416,7 +290,7 @@ final class DrillRound implements Scene {
     @Override
     public boolean awaitInSync(BrokerAddress broker) {
         boolean inSync = await(() -> {
-            boolean rejoined = witnessOf(broker)
+            boolean rejoined = metadataAbout(broker)
                     .filter(metadata ->
                             metadata.inSync(broker.id(), context.workload().partitions()))
                     .isPresent();
@@ -428,14 +302,14 @@ final class DrillRound implements Scene {
                 broker,
                 "broker " + broker.id()
                         + (inSync
-                                ? ", of every partition that it holds"
+                                ? ", for all of its partitions"
                                 : " is not back in the ISR after "
                                         + context.waiter().timeoutMs() / 1_000 + " s"));
         return inSync;
     }
 
     /** The metadata of another broker, if the cluster has one. */
-    private Optional<BrokerView> witnessOf(BrokerAddress broker) {
+    private Optional<BrokerView> metadataAbout(BrokerAddress broker) {
         return before.live().size() == 1
                 ? context.observer().observe()
                 : context.observer().observeWithout(broker);

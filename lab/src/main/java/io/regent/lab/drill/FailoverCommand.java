@@ -27,13 +27,13 @@ import picocli.CommandLine.Spec;
         name = "failover",
         description = {
             "Run the same drill on Regent, on Apache Kafka in ZooKeeper mode, and on Apache Kafka in KRaft mode.",
-            "One cluster after the other on this machine, each with default settings, up to 1 GB of heap for a broker,"
-                    + " the JVM's quick compiler, and the same load; in each, brokers are killed with kill -9 and started"
-                    + " again, or another --fault happens. In KRaft mode each broker is a controller as well, and the controller that is killed is the"
-                    + " leader of their quorum. Exits 1 when a record is lost or a cluster does not recover.",
+            "The clusters run one at a time on this machine, with default settings, up to 1 GB of heap per"
+                    + " broker, the JVM's C1 compiler and the same load. In each, the drill kills brokers with kill -9"
+                    + " and restarts them, or injects another --fault. In KRaft mode every broker is also a controller,"
+                    + " and the drill kills the quorum leader. Exits 1 if a record is lost or a cluster does not recover.",
             "",
-            "Without --kafka-home and --kraft-home, a clone of Regent's sources fetches Apache Kafka with Maven into"
-                    + " it-tests/peers/kafka-3.9 and it-tests/peers/kafka-4. It runs without logging, Regent with its own."
+            "Without --kafka-home and --kraft-home, a source checkout downloads Apache Kafka with Maven into"
+                    + " it-tests/peers/kafka-3.9 and it-tests/peers/kafka-4. Kafka runs without logging; Regent logs as usual."
         })
 public final class FailoverCommand implements Callable<Integer> {
 
@@ -47,7 +47,7 @@ public final class FailoverCommand implements Callable<Integer> {
             names = "--kills",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Kills in each cluster, one after the other (default: 3).")
+            description = "Number of kills in each cluster, run in sequence (default: 3).")
     private int kills;
 
     @Mixin

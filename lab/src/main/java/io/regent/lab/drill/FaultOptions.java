@@ -23,32 +23,31 @@ final class FaultOptions {
     @Option(
             names = "--fault",
             paramLabel = "FAULT",
-            description =
-                    "kill (-9), stop (in order), hang (SIGSTOP), cut (no packets), cut-zookeeper (none between the"
-                            + " broker and ZooKeeper), znode (/controller is deleted), session (the controller's session ends),"
-                            + " zookeeper (its servers are killed), restart (all brokers in turn), reassign (kill while replicas"
-                            + " move), disk (a log directory fills up) or power (kill, loss of unflushed data, and a start at once)"
-                            + " (default: kill).")
+            description = "kill (kill -9), stop (controlled shutdown), hang (SIGSTOP), cut (drop all of the broker's"
+                    + " packets), cut-zookeeper (drop those to and from ZooKeeper), znode (delete /controller), session"
+                    + " (expire the controller's session), zookeeper (kill ZooKeeper servers), restart (rolling"
+                    + " restart), reassign (kill during a reassignment), disk (fill a log directory) or power (kill,"
+                    + " discard unflushed data, restart immediately)"
+                    + " (default: kill).")
     private String fault;
 
     @Option(
             names = "--victim",
             paramLabel = "BROKER",
             description =
-                    "controller, leader (of partition 0), follower (the broker that leads most partitions, but is not"
-                            + " the controller), each (these three in turn) or a broker id (default: controller).")
+                    "controller, leader (of partition 0), follower (the broker other than the controller that leads the most partitions), each (these three in turn) or a broker id (default: controller).")
     private String victim;
 
     @Option(
             names = "--victims",
             paramLabel = "N",
-            description = "For --fault power: how many brokers fail, of which --victim is the last (default: 1).")
+            description = "For --fault power: how many brokers fail; --victim fails last (default: 1).")
     private Integer victims;
 
     @Option(
             names = "--stagger",
             paramLabel = "MS",
-            description = "For --fault power: the time between the deaths of two victims (default: 0, together).")
+            description = "For --fault power: the delay between two kills (default: 0, all at once).")
     private Integer staggerMs;
 
     @Option(
@@ -67,7 +66,8 @@ final class FaultOptions {
     @Option(
             names = "--expect",
             paramLabel = "MS",
-            description = "How long a partition may wait for a write (default: what the cluster's own rules promise).")
+            description =
+                    "The longest acceptable write outage of a partition (default: derived from the cluster's settings).")
     private Integer expectedMs;
 
     /**
@@ -78,7 +78,8 @@ final class FaultOptions {
     Step step(Integer rounds, FaultOptions common) {
         Fault kind = fault(common);
         if (victim != null && !kind.needs().contains(Need.VICTIM)) {
-            throw new CommandFailure("--fault " + kind.name() + " has its own victim: leave out --victim");
+            throw new CommandFailure(
+                    "--fault " + kind.name() + " chooses its own victim and cannot be used with --victim");
         }
         int times = rounds == null ? kind.rounds() : rounds;
         int pause = first(pauseSeconds, common.pauseSeconds, DEFAULT_PAUSE_S);
@@ -104,7 +105,7 @@ final class FaultOptions {
             return powerCut(common);
         }
         if (victims != null || staggerMs != null || damaged != null) {
-            throw new CommandFailure("--victims, --stagger and --damaged are for --fault power, not " + kind.name());
+            throw new CommandFailure("--victims, --stagger and --damaged require --fault power, not " + kind.name());
         }
         return kind;
     }

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 public record Step(
         Fault fault, Victim victim, int rounds, long pauseMs, OptionalLong expectedMs, boolean failingDisks) {
     /** Not a multiple of the three kinds of victims, so that each kind loses a log directory at some time. */
-    private static final int ROUNDS_A_DISK = 4;
+    private static final int ROUNDS_PER_DISK_FAILURE = 4;
 
     Step withFailingDisks() {
         return new Step(fault, victim, rounds, pauseMs, expectedMs, true);
@@ -28,7 +28,7 @@ public record Step(
 
     /** @param round from 1 on */
     boolean diskFailsIn(int round) {
-        return failingDisks && round % ROUNDS_A_DISK == 1;
+        return failingDisks && round % ROUNDS_PER_DISK_FAILURE == 1;
     }
 
     Expectation expected(Situation before) {

@@ -22,27 +22,25 @@ public final class SystemOptions {
             names = "--only",
             paramLabel = "SYSTEM,...",
             split = ",",
-            description = "Run only on these: ${COMPLETION-CANDIDATES}.")
+            description = "Run only on these systems: ${COMPLETION-CANDIDATES}.")
     private List<Name> only = List.of(Name.values());
 
     @Option(
             names = "--kafka-home",
             paramLabel = "DIR",
-            description =
-                    "The Kafka in ZooKeeper mode: an unpacked Kafka 3.x distribution, or a directory with its jars.")
+            description = "Kafka for ZooKeeper mode: an unpacked Kafka 3.x distribution, or a directory with its jars.")
     private Path kafkaHome;
 
     @Option(
             names = "--kraft-home",
             paramLabel = "DIR",
-            description =
-                    "The Kafka in KRaft mode: an unpacked distribution, 3.3 or newer, or a directory with its jars.")
+            description = "Kafka for KRaft mode: an unpacked distribution, 3.3 or newer, or a directory with its jars.")
     private Path kraftHome;
 
-    /** Those that are wanted, in the order of tables. */
+    /** The selected systems, in the order in which tables list them. */
     public List<Name> names() {
         if (only.isEmpty()) {
-            throw new CommandFailure("--only names no system");
+            throw new CommandFailure("--only must name at least one system");
         }
         return only.stream().distinct().sorted().toList();
     }

@@ -20,7 +20,7 @@ final class TermMarks implements ControllerWatch.Listener {
 
     @Override
     public void gone(long nanos) {
-        timeline.mark(Stage.CONTROLLER_GONE, nanos, "gone from ZooKeeper");
+        timeline.mark(Stage.CONTROLLER_GONE, nanos, "deleted from ZooKeeper");
     }
 
     @Override

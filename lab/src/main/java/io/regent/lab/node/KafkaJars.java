@@ -1,14 +1,15 @@
 package io.regent.lab.node;
 
-import io.regent.cli.common.BoundProcess;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
+import io.regent.cli.common.Processes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -17,16 +18,16 @@ import org.apache.kafka.common.utils.Utils;
  * <p>One thread. Downloads each version once.
  */
 public final class KafkaJars {
-    private static final int FETCH_MINUTES = 10;
+    private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(10);
 
     /** The Kafka versions to choose from; each is a Maven project in {@code it-tests/peers}. */
     public enum Line {
         LAST_WITH_ZOOKEEPER(
-                "kafka-3.9", "Apache Kafka 3.x is needed: unpack it, and name its directory with --kafka-home"),
+                "kafka-3.9", "Apache Kafka 3.x is needed: unpack it and pass its directory with --kafka-home"),
         NEWEST(
                 "kafka-4",
-                "Apache Kafka 4.x is needed: unpack it, and name its directory with --kraft-home, for a drill with"
-                        + " --kafka-home");
+                "Apache Kafka 4.x is needed: unpack it and pass its directory with --kraft-home (for a drill,"
+                        + " --kafka-home)");
 
         private final String project;
         private final String need;
@@ -62,7 +63,7 @@ public final class KafkaJars {
             return jars;
         }
         if (!Home.isClone()) {
-            throw new CommandFailure(line.need + " (only a clone of Regent's sources fetches it, with Maven)");
+            throw new CommandFailure(line.need + " (only a source checkout can download it)");
         }
         out.println("Fetching Apache Kafka with Maven into " + jars + " (first use)");
         Path log = peer.resolve("target").resolve("fetch.log");
@@ -74,26 +75,22 @@ public final class KafkaJars {
             Files.deleteIfExists(unfinished);
         } catch (IOException e) {
             throw new CommandFailure(
-                    "cannot fetch Apache Kafka: " + e.getMessage() + " (or name a distribution that is here)", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while fetching Apache Kafka", e);
+                    "cannot fetch Apache Kafka: " + e.getMessage()
+                            + " (alternatively, pass a local distribution with --kafka-home or --kraft-home)",
+                    e);
         }
         return jars;
     }
 
-    private static void run(Path pom, Path log) throws IOException, InterruptedException {
-        Process maven = new ProcessBuilder(
-                        BoundProcess.command(List.of("mvn", "-q", "-B", "-f", pom.toString(), "generate-resources")))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        if (!maven.waitFor(FETCH_MINUTES, TimeUnit.MINUTES)) {
-            maven.destroy();
-            throw new IOException("Maven did not end within " + FETCH_MINUTES + " minutes, see " + log);
-        }
-        if (maven.exitValue() != 0) {
-            throw new IOException("Maven failed, see " + log);
+    private static void run(Path pom, Path log) throws IOException {
+        List<String> maven = Processes.bound(List.of("mvn", "-q", "-B", "-f", pom.toString(), "generate-resources"));
+        try {
+            if (Processes.run(maven, Map.of(), log, FETCH_TIMEOUT) != 0) {
+                throw new IOException("Maven failed, see " + log);
+            }
+        } catch (Processes.TimedOutException e) {
+            throw new IOException(
+                    "Maven did not finish within " + FETCH_TIMEOUT.toMinutes() + " minutes, see " + log, e);
         }
     }
 }

@@ -34,7 +34,7 @@ public final class KafkaLauncher implements NodeLauncher {
         this.jvm = List.copyOf(jvm);
         if (!libraries.knowsZooKeeper()) {
             throw new CommandFailure(
-                    "Kafka " + version() + " in " + home + " has no ZooKeeper mode any more: Kafka 3.x is needed");
+                    "Kafka " + version() + " in " + home + " does not support ZooKeeper mode; use Kafka 3.x");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.regent.lab.node;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -63,9 +64,7 @@ public final class ProcessMemory {
     }
 
     private static long fromPs(long pid) throws IOException {
-        Process ps = new ProcessBuilder("ps", "-o", "rss=", "-p", Long.toString(pid))
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        return Long.parseLong(new String(ps.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip());
+        List<String> ps = List.of("ps", "-o", "rss=", "-p", Long.toString(pid));
+        return Long.parseLong(Processes.run(ps, Processes.UTILITY_TIMEOUT).output());
     }
 }

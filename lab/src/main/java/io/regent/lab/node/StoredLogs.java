@@ -52,7 +52,7 @@ public record StoredLogs(Path directory) {
             }
             return bytes;
         } catch (IOException e) {
-            throw new CommandFailure("cannot cut the logs in " + directory + ": " + e.getMessage(), e);
+            throw new CommandFailure("cannot truncate the logs in " + directory + ": " + e.getMessage(), e);
         }
     }
 

@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
         name = "traffic",
         description = {
             "Measure how fast brokers serve producers, consumers, transactions and offset commits.",
-            "Each system has a cluster of its own, with the JVM flags of its start script. They take turns, so that"
-                    + " a machine whose speed varies treats all alike. Records have 1,000 bytes, and are written with"
+            "Each system runs its own cluster, with the JVM flags of its start script. The systems take"
+                    + " turns, so that changes in the machine's speed affect all of them equally. Records have 1,000 bytes, and are written with"
                     + " acks=all to six partitions that have a replica on each broker."
         })
 public final class TrafficCommand implements Callable<Integer> {
@@ -55,7 +55,7 @@ public final class TrafficCommand implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Rounds before them, in which the JVMs compile their code (default: 3).")
+            description = "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3).")
     private int warmUpRounds;
 
     @Option(
@@ -81,10 +81,10 @@ public final class TrafficCommand implements Callable<Integer> {
     @Option(
             names = "--regent-home",
             paramLabel = "DIR",
-            description = "Also measure the Regent of this package or built clone; may be repeated.")
+            description = "Also measure the Regent of this package or built source checkout; may be repeated.")
     private List<Path> regentHomes = new ArrayList<>();
 
-    @Option(names = "--scraped", description = "Also measure a Regent whose /metrics are read each second.")
+    @Option(names = "--scraped", description = "Also measure a Regent whose /metrics is scraped every second.")
     private boolean scraped;
 
     @Spec
@@ -97,7 +97,7 @@ public final class TrafficCommand implements Callable<Integer> {
         requireWithin("--seconds", seconds, 1, MAX_SECONDS);
         requireWithin("--brokers", brokers, 1, MAX_BROKERS);
         if (scraped && brokers > 1) {
-            throw new CommandFailure("--scraped measures one broker: leave out --brokers");
+            throw new CommandFailure("--scraped measures a single broker and cannot be used with --brokers");
         }
         PrintWriter out = spec.commandLine().getOut();
         ClusterShape shape = new ClusterShape(brokers, 1, 1, false, false, SETTINGS, false);

@@ -1,6 +1,7 @@
 package io.regent.lab.traffic;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.lab.node.KafkaClients;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -14,8 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -27,21 +28,21 @@ final class TrafficRound implements AutoCloseable {
     private static final int PARTITIONS = 6;
     private static final byte[] VALUE = new byte[1_000];
     private static final Duration TRANSACTION = Duration.ofMillis(100);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Little enough that a transaction's commit does not wait long for the records before it. */
+    /** Small enough that a transaction's commit does not wait long for the records before it. */
     private static final int PRODUCER_BUFFER_BYTES = 2 << 20;
 
-    private final String bootstrap;
+    private final KafkaClients clients;
     private final Duration duration;
     private final String topic = "traffic-" + UUID.randomUUID();
     private final Admin admin;
 
     /** @param duration for how long each figure is measured */
     TrafficRound(String bootstrap, Duration duration) {
-        this.bootstrap = bootstrap;
+        this.clients = new KafkaClients(bootstrap);
         this.duration = duration;
-        this.admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
+        this.admin = clients.admin(Map.of());
     }
 
     /** Leaves out what the brokers do not support. */
@@ -52,7 +53,7 @@ final class TrafficRound implements AutoCloseable {
         Map<TrafficFigure, Long> figures = new EnumMap<>(TrafficFigure.class);
         try (var producer = producer(Map.of());
                 var consumer = consumer()) {
-            // The clients connect, and find the leaders and the coordinator, before any time runs.
+            // The clients connect, and find the leaders and the coordinator, before the measurement starts.
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 producer.send(new ProducerRecord<>(topic, partition, null, VALUE))
                         .get();
@@ -110,7 +111,7 @@ final class TrafficRound implements AutoCloseable {
     }
 
     /** Writes as fast as the brokers take it, and returns the number of records when all are acknowledged. */
-    private long produce(KafkaProducer<byte[], byte[]> producer, Duration time) throws ExecutionException {
+    private long produce(Producer<byte[], byte[]> producer, Duration time) throws ExecutionException {
         AtomicReference<Exception> failure = new AtomicReference<>();
         long records = 0;
         for (long startNanos = System.nanoTime(); System.nanoTime() - startNanos < time.toNanos(); records++) {
@@ -124,11 +125,11 @@ final class TrafficRound implements AutoCloseable {
         return records;
     }
 
-    private static void consume(KafkaConsumer<byte[], byte[]> consumer, long records) {
+    private static void consume(Consumer<byte[], byte[]> consumer, long records) {
         for (long left = records; left > 0; ) {
-            int read = consumer.poll(PATIENCE).count();
+            int read = consumer.poll(POLL_TIMEOUT).count();
             if (read == 0) {
-                throw new CommandFailure(left + " records did not arrive within " + PATIENCE.toSeconds() + " s");
+                throw new CommandFailure(left + " records did not arrive within " + POLL_TIMEOUT.toSeconds() + " s");
             }
             left -= read;
         }
@@ -150,25 +151,15 @@ final class TrafficRound implements AutoCloseable {
         return Math.round(count * 1e9 / (System.nanoTime() - startNanos));
     }
 
-    private KafkaProducer<byte[], byte[]> producer(Map<String, Object> more) {
+    private Producer<byte[], byte[]> producer(Map<String, Object> more) {
         Map<String, Object> settings = new HashMap<>(more);
-        settings.put("bootstrap.servers", bootstrap);
         settings.put("buffer.memory", PRODUCER_BUFFER_BYTES);
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        return clients.producer(settings, new ByteArraySerializer());
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer() {
-        var consumer = new KafkaConsumer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
-                        "group.id",
-                        topic,
-                        "enable.auto.commit",
-                        "false",
-                        "auto.offset.reset",
-                        "earliest"),
-                new ByteArrayDeserializer(),
+    private Consumer<byte[], byte[]> consumer() {
+        var consumer = clients.consumer(
+                Map.of("group.id", topic, "enable.auto.commit", "false", "auto.offset.reset", "earliest"),
                 new ByteArrayDeserializer());
         consumer.assign(IntStream.range(0, PARTITIONS)
                 .mapToObj(partition -> new TopicPartition(topic, partition))

@@ -27,7 +27,7 @@ import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 
 /**
  * A local cluster whose ZooKeeper and one of whose two brokers run in this JVM, which records what they do. The other broker is a
- * process of its own: the recorded one is to see what becomes of a process that is killed.
+ * process of its own: the recorded one has to observe a killed process.
  *
  * <p>As {@link ClusterUnderTest} says. The ZooKeeper ends with this JVM.
  */
@@ -73,7 +73,7 @@ final class RecordedCluster implements ClusterUnderTest {
         Readiness readiness = new Readiness(cluster, START_TIMEOUT_MS);
         readiness.awaitZooKeeper();
         cleanUp.before(() -> cluster.start(OTHER));
-        // Who comes first is the controller: the recorded broker is to see it die.
+        // The first broker becomes the controller, and the recorded broker has to see it die.
         readiness.awaitBrokers(List.of(OTHER));
         startRecorded();
         readiness.awaitBrokers(cluster.brokers());
@@ -91,7 +91,7 @@ final class RecordedCluster implements ClusterUnderTest {
 
     @Override
     public String description() {
-        return "a cluster that the JVM records";
+        return "the warm-up cluster";
     }
 
     @Override
@@ -109,14 +109,14 @@ final class RecordedCluster implements ClusterUnderTest {
         if (victim.id() == OTHER.brokerId()) {
             killOther();
         } else {
-            // In order, so that a controlled shutdown is recorded too.
+            // Shut down gracefully, so that a controlled shutdown is recorded too.
             recorded.shutdown();
             forgetCleanShutdown();
         }
         return "broker " + victim.id();
     }
 
-    /** Has the recorded broker search its logs when it comes back, as one that was killed does. */
+    /** Makes the recorded broker recover its logs at its next start, as after a kill. */
     private void forgetCleanShutdown() {
         Path file = cluster.files().logDir(RECORDED, 1).resolve(CleanShutdownFileHandler.CLEAN_SHUTDOWN_FILE_NAME);
         try {

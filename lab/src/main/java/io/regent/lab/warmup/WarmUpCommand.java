@@ -15,12 +15,12 @@ import picocli.CommandLine.Spec;
  * {@code regent warm-up}: has a small cluster go through a drill in this JVM, so that the JVM can archive the classes and profiles that
  * a start and a failover need. {@code regent prepare} runs it. Not for users.
  */
-@Command(name = "warm-up", hidden = true, description = "Load what the other commands load, for regent prepare.")
+@Command(name = "warm-up", hidden = true, description = "Load the classes that other commands use, for regent prepare.")
 public final class WarmUpCommand implements Callable<Integer> {
     /** The first is of a broker that this JVM replaces as the controller, the second of one that it runs and starts again. */
     private static final int KILLS = 2;
 
-    @Option(names = "--dir", paramLabel = "DIR", required = true, description = "An empty directory to work in.")
+    @Option(names = "--dir", paramLabel = "DIR", required = true, description = "An empty working directory.")
     private Path directory;
 
     @Spec

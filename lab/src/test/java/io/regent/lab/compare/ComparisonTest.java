@@ -115,8 +115,8 @@ class ComparisonTest {
         assertThat(new Resources(8_000, Path.of("/tmp"), 8_000, true).missing()).isEmpty();
         assertThat(new Resources(900, Path.of("/tmp"), 7, false).missing())
                 .containsExactly(
-                        "2048 MB of memory are needed, and 900 are available",
-                        "512 MB are needed in /tmp, and 7 can be written",
+                        "2048 MB of memory are needed, but only 900 are available",
+                        "512 MB are needed in /tmp, but only 7 are available",
                         "6 free TCP ports are needed on the loopback address");
     }
 

@@ -55,16 +55,16 @@ class DrillFileTest {
         assertThatThrownBy(() -> PlannedFault.parse(List.of("power", "--damaged=2"), common))
                 .hasMessageContaining("--damaged");
         assertThatThrownBy(() -> PlannedFault.parse(List.of("kill", "--victims=2"), common))
-                .hasMessageContaining("are for --fault power");
+                .hasMessageContaining("require --fault power");
     }
 
     @Test
     void aWrongLineIsNamed() {
         assertThatThrownBy(() -> PlannedFault.parse(List.of("explode"), common))
                 .isInstanceOf(CommandFailure.class)
-                .hasMessageStartingWith("in the line \"explode\": --fault is kill, stop,");
+                .hasMessageStartingWith("in the line \"explode\": --fault must be one of kill, stop,");
         assertThatThrownBy(() -> PlannedFault.parse(List.of("znode", "--victim", "2"), common))
-                .hasMessageContaining("--fault znode has its own victim");
+                .hasMessageContaining("--fault znode chooses its own victim");
         assertThatThrownBy(() -> PlannedFault.parse(List.of("kill", "--brokers", "4"), common))
                 .hasMessageContaining("--brokers");
     }
@@ -77,15 +77,15 @@ class DrillFileTest {
         assertThatThrownBy(() -> DrillCommand.checkOptions(parse("--kills 3\nkill"), name))
                 .hasMessageStartingWith("--kills belongs to one fault");
         assertThatThrownBy(() -> DrillCommand.checkOptions(parse("--plan monday.drill\nkill"), name))
-                .hasMessageStartingWith("--plan cannot be in a file itself");
+                .hasMessageStartingWith("--plan cannot be used inside a drill file");
     }
 
     @Test
     void aFileThatCannotBeReadIsNamed(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("friday.drill");
-        assertThatThrownBy(() -> DrillFile.read(file)).hasMessage("there is no file " + file);
+        assertThatThrownBy(() -> DrillFile.read(file)).hasMessage("no such file: " + file);
         Files.write(file, new byte[] {'k', (byte) 0xff});
-        assertThatThrownBy(() -> DrillFile.read(file)).hasMessage(file + " is not a text in UTF-8");
+        assertThatThrownBy(() -> DrillFile.read(file)).hasMessage(file + " is not UTF-8 text");
     }
 
     @Test

@@ -35,7 +35,7 @@ class KafkaLibrariesTest {
         assertThatThrownBy(() -> new KafkaLauncher(home))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("Kafka 4.3.1")
-                .hasMessageContaining("has no ZooKeeper mode");
+                .hasMessageContaining("does not support ZooKeeper mode");
     }
 
     @Test

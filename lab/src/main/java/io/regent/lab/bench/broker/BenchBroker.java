@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.curator.framework.CuratorFramework;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A simulated broker: it registers in ZooKeeper and answers the controller's requests, but stores no records. It keeps the
+ * A simulated broker: it registers in ZooKeeper and responds to the controller's requests, but stores no records. It keeps the
  * partition states that the controller sends.
  *
- * <p>One thread starts and closes it; requests are answered on any thread.
+ * <p>One thread starts and closes it; requests are handled on any thread.
  */
 public final class BenchBroker implements AutoCloseable {
     private static final int REGISTRATION_VERSION = 5;
@@ -24,20 +25,20 @@ public final class BenchBroker implements AutoCloseable {
     private final int id;
     private final int port;
     private final ReceivedStates received;
-    private final ControlRequestResponder answers;
+    private final ControlRequestResponder responder;
     private final String zooKeeperConnect;
     private final Consumer<String> errors;
     private volatile long epoch;
     private FakeServer server;
-    private ZooKeeperClient session;
+    private CuratorFramework session;
 
     public BenchBroker(int id, int port, Catalog catalog, String zooKeeperConnect, Consumer<String> errors) {
         this.id = id;
         this.port = port;
         this.received = new ReceivedStates(catalog.capacity());
-        this.answers = new ControlRequestResponder(catalog);
+        this.responder = new ControlRequestResponder(catalog);
         this.zooKeeperConnect = zooKeeperConnect;
-        this.errors = complaint -> errors.accept("broker " + id + ": " + complaint);
+        this.errors = message -> errors.accept("broker " + id + ": " + message);
     }
 
     public int id() {
@@ -61,8 +62,8 @@ public final class BenchBroker implements AutoCloseable {
     public void start() {
         // Accept all requests until the new broker epoch is known: the controller may read it from ZooKeeper first.
         epoch = 0;
-        server = FakeServer.open("broker-" + id, port, this::answer, errors);
-        session = ZooKeeperClient.connect(zooKeeperConnect);
+        server = FakeServer.open("broker-" + id, port, this::respond, errors);
+        session = Sessions.open(zooKeeperConnect);
         BrokerRegistration registration = new BrokerRegistration(
                 id,
                 epoch,
@@ -72,7 +73,7 @@ public final class BenchBroker implements AutoCloseable {
                 Map.of(),
                 System.currentTimeMillis(),
                 REGISTRATION_VERSION);
-        epoch = session.createEphemeral(BrokerZnode.path(id), BrokerZnode.encode(registration));
+        epoch = Sessions.createEphemeral(session, BrokerZnode.path(id), BrokerZnode.encode(registration));
     }
 
     /** Deletes the registration first, then closes the connections. */
@@ -85,9 +86,9 @@ public final class BenchBroker implements AutoCloseable {
         }
     }
 
-    /** Answers a request; see {@link FakeServer.Receiver}. */
-    ByteBuffer answer(byte[] frame, long atNanos) {
-        return answers.answer(frame, head -> check(head, atNanos));
+    /** Responds to a request; see {@link FakeServer.Receiver}. */
+    ByteBuffer respond(byte[] frame, long atNanos) {
+        return responder.respond(frame, head -> check(head, atNanos));
     }
 
     private StateRequestParser.HeaderResult check(StateRequestParser.Header head, long atNanos) {

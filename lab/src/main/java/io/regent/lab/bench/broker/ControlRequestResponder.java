@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.StopReplicaRequest;
 
 /**
- * Answers a controller's requests as a broker of Kafka 3.9 does, and passes the partition states on.
+ * Responds to a controller's requests as a broker of Kafka 3.9 does, and passes the partition states on.
  *
  * <p>Stateless; any thread.
  */
@@ -35,7 +35,7 @@ final class ControlRequestResponder {
      *
      * @throws IllegalArgumentException for a request that no controller sends to a broker
      */
-    ByteBuffer answer(byte[] frame, StateRequestParser.HeaderHandler handler) {
+    ByteBuffer respond(byte[] frame, StateRequestParser.HeaderHandler handler) {
         Cursor in = new Cursor(frame);
         short key = in.int16();
         short version = in.int16();
@@ -65,7 +65,7 @@ final class ControlRequestResponder {
                         handler);
             case STOP_REPLICA ->
                 reply(correlationId, api.responseHeaderVersion(version) > 0, stopReplica(in.rest(), version));
-            default -> throw new IllegalArgumentException("a " + api + " came to a broker that has no records");
+            default -> throw new IllegalArgumentException("a simulated broker does not support " + api);
         };
     }
 
@@ -77,8 +77,8 @@ final class ControlRequestResponder {
             Cursor in,
             StateRequestParser.HeaderHandler handler) {
         if (version < first) {
-            throw new IllegalArgumentException(
-                    request + " came in version " + version + "; this benchmark understands " + first + " and later");
+            throw new IllegalArgumentException(request + " version " + version
+                    + " is not supported; this benchmark needs version " + first + " or later");
         }
         return reply(correlationId, true, parser.parse(request, version, in, handler));
     }

@@ -28,10 +28,10 @@ final class FakeServer implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 256 * 1024;
 
-    /** Answers requests. */
+    /** Responds to requests. */
     interface Receiver {
         /** @param atNanos when the frame had arrived completely, on {@link System#nanoTime()} */
-        ByteBuffer answer(byte[] frame, long atNanos);
+        ByteBuffer respond(byte[] frame, long atNanos);
     }
 
     private final ServerSocket listening;
@@ -48,7 +48,7 @@ final class FakeServer implements AutoCloseable {
     /**
      * Listens on the loopback address.
      *
-     * @param errors receives a message for each request that cannot be answered
+     * @param errors receives a message for each request that cannot be handled
      */
     static FakeServer open(String name, int port, Receiver receiver, Consumer<String> errors) {
         try {
@@ -82,7 +82,7 @@ final class FakeServer implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (!listening.isClosed()) {
-                    errors.accept("a connection could not be accepted: " + e.getMessage());
+                    errors.accept("cannot accept a connection: " + e.getMessage());
                 }
             }
         }
@@ -96,25 +96,25 @@ final class FakeServer implements AutoCloseable {
             while (true) {
                 int length = in.readInt();
                 if (length < 0 || length > MAX_FRAME_BYTES) {
-                    throw new IOException("a frame of " + length + " bytes");
+                    throw new IOException("invalid frame size: " + length + " bytes");
                 }
                 byte[] frame = new byte[length];
                 in.readFully(frame);
-                send(out, receiver.answer(frame, System.nanoTime()));
+                send(out, receiver.respond(frame, System.nanoTime()));
             }
         } catch (EOFException | SocketException e) {
             // Either side has closed the connection.
             return;
         } catch (IOException | RuntimeException e) {
-            errors.accept("a request was not understood: " + e);
+            errors.accept("cannot handle a request: " + e);
         } finally {
             connections.remove(socket);
         }
     }
 
-    private static void send(DataOutputStream out, ByteBuffer answer) throws IOException {
-        byte[] frame = new byte[Integer.BYTES + answer.remaining()];
-        ByteBuffer.wrap(frame).putInt(answer.remaining()).put(answer);
+    private static void send(DataOutputStream out, ByteBuffer response) throws IOException {
+        byte[] frame = new byte[Integer.BYTES + response.remaining()];
+        ByteBuffer.wrap(frame).putInt(response.remaining()).put(response);
         out.write(frame);
     }
 

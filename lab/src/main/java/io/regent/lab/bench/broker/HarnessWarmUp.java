@@ -51,12 +51,12 @@ public final class HarnessWarmUp {
         catalog.addAll(PARTITIONS, PARTITIONS_PER_TOPIC);
     }
 
-    /** @param errors receives a message for each request that cannot be answered */
+    /** @param errors receives a message for each request that cannot be handled */
     public static void run(Consumer<String> errors) {
         try {
             new HarnessWarmUp().sendRequests(errors);
         } catch (IOException e) {
-            throw new CommandFailure("cannot warm the harness up: " + e, e);
+            throw new CommandFailure("cannot warm up the simulated brokers: " + e, e);
         }
     }
 
@@ -68,7 +68,7 @@ public final class HarnessWarmUp {
         int port = FreePorts.free(1).get(0);
         // It receives requests, but is not registered in ZooKeeper.
         BenchBroker broker = new BenchBroker(1, port, catalog, "", errors);
-        try (FakeServer server = FakeServer.open("warm-up", port, broker::answer, errors);
+        try (FakeServer server = FakeServer.open("warm-up", port, broker::respond, errors);
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
                 DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
                 DataInputStream in = new DataInputStream(socket.getInputStream())) {

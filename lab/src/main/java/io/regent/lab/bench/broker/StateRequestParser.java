@@ -30,7 +30,7 @@ final class StateRequestParser {
     /** The header fields: the request, its controller, and the broker epoch that it is for. */
     record Header(StateRequest request, int controllerId, int controllerEpoch, long brokerEpoch) {}
 
-    /** The broker's reaction to a header: the receiver of the states, or the error to answer with. */
+    /** The broker's reaction to a header: the receiver of the states, or the error to respond with. */
     record HeaderResult(Errors error, StateReceiver receiver) {
         static HeaderResult refused(Errors error) {
             return new HeaderResult(error, (partition, leader, leaderEpoch) -> {});
@@ -70,7 +70,7 @@ final class StateRequestParser {
                     ByteUtils.writeUnsignedVarint(1, out);
                 }
             } else if (leaderAndIsr) {
-                answerTopics(in, version, result.receiver(), out);
+                respondToTopics(in, version, result.receiver(), out);
             } else {
                 metadataTopics(in, result.receiver());
             }
@@ -81,7 +81,7 @@ final class StateRequestParser {
         return bytes.toByteArray();
     }
 
-    private void answerTopics(Cursor in, short version, StateReceiver receiver, DataOutputStream out)
+    private void respondToTopics(Cursor in, short version, StateReceiver receiver, DataOutputStream out)
             throws IOException {
         int topics = in.length();
         ByteUtils.writeUnsignedVarint(topics + 1, out);

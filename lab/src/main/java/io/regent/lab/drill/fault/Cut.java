@@ -28,7 +28,8 @@ record Cut(boolean fromZooKeeperOnly) implements Fault {
 
     @Override
     public String title(String victim) {
-        return (fromZooKeeperOnly ? "no packets between ZooKeeper and " : "no packets from and to ") + victim;
+        return (fromZooKeeperOnly ? "drop all packets between ZooKeeper and " : "drop all packets to and from ")
+                + victim;
     }
 
     @Override

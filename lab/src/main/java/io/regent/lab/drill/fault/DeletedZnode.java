@@ -1,11 +1,11 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.lab.drill.fault.Expectation.Controller;
 import java.util.Set;
-import org.apache.zookeeper.KeeperException;
+import org.apache.curator.framework.api.DeleteBuilder;
 
-/** Somebody deletes {@code /controller}, as operators do to have a controller elected. */
+/** Deletes {@code /controller}, as operators do to force a controller election. */
 record DeletedZnode() implements Fault {
     static final String CONTROLLER = "/controller";
 
@@ -32,20 +32,16 @@ record DeletedZnode() implements Fault {
     @Override
     public Expectation expected(Situation before) {
         FailureRules.Limit limit =
-                before.rules().undisturbed("writes need no controller, and all nodes run for it at once");
+                before.rules().undisturbed("writes do not need a controller, and the election starts immediately");
         return new Expectation(Controller.ELECTED, false, limit.waitMs(), limit.rule());
     }
 
     @Override
     public void strike(Scene scene) {
-        try {
-            scene.zooKeeperSession().delete(CONTROLLER, -1);
-        } catch (KeeperException e) {
-            throw new CommandFailure("cannot delete " + CONTROLLER + ": " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while deleting " + CONTROLLER, e);
-        }
+        // Before the clock starts: the first call loads Curator's classes.
+        DeleteBuilder delete = scene.zooKeeperSession().delete();
+        scene.begin();
+        ZooKeeperView.call("delete " + CONTROLLER, () -> delete.forPath(CONTROLLER));
         scene.mark(Stage.FAULT, CONTROLLER + " is deleted");
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * What should happen after a fault.
  *
- * @param controller what becomes of the active controller
+ * @param controller what happens to the active controller
  * @param otherLeaders whether other brokers take over the victim's partitions
  * @param longestWaitMs how long a partition may wait for a write, or {@link #NO_LIMIT}
  * @param rule why it should
@@ -15,12 +15,12 @@ public record Expectation(Controller controller, boolean otherLeaders, long long
     /** The rules of the cluster are not known. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
-    /** What may become of the active controller. */
+    /** What should happen to the active controller. */
     public enum Controller {
         /** Another term begins, of the same node or another one. */
         ELECTED,
         STAYS,
-        /** Both are right. */
+        /** Both outcomes are acceptable. */
         EITHER;
 
         static Controller electedIf(boolean victimIsController) {
@@ -33,16 +33,16 @@ public record Expectation(Controller controller, boolean otherLeaders, long long
         return new Expectation(controller, otherLeaders, waitMs, rule);
     }
 
-    /** One sentence for people. */
+    /** The expectation as a sentence. */
     public String text() {
         String term = switch (controller) {
             case ELECTED -> "a controller is elected, and ";
-            case STAYS -> "the controller stays, and ";
+            case STAYS -> "the controller does not change, and ";
             case EITHER -> "";
         };
         return term
                 + (longestWaitMs == NO_LIMIT
-                        ? "all partitions take writes again"
+                        ? "all partitions accept writes again"
                         : "no partition waits longer than " + longestWaitMs + " ms for a write");
     }
 
@@ -55,14 +55,13 @@ public record Expectation(Controller controller, boolean otherLeaders, long long
     public List<String> differences(long waitedMs, boolean elected) {
         List<String> differences = new ArrayList<>();
         if (waitedMs > longestWaitMs) {
-            differences.add(
-                    "a partition waited " + waitedMs + " ms for a write, and not " + longestWaitMs + " at most");
+            differences.add("a partition waited " + waitedMs + " ms for a write (limit: " + longestWaitMs + " ms)");
         }
         if (controller == Controller.ELECTED && !elected) {
             differences.add("no controller was elected");
         }
         if (controller == Controller.STAYS && elected) {
-            differences.add("the controller did not stay");
+            differences.add("the controller changed");
         }
         return differences;
     }

@@ -1,12 +1,12 @@
 package io.regent.lab.drill.fault;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.lab.drill.fault.Expectation.Controller;
 import java.util.Set;
-import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
-/** ZooKeeper ends the controller's session, though its process and its connections are well. */
+/** ZooKeeper expires the controller's session, although its process and its connections are healthy. */
 record ExpiredSession() implements Fault {
     @Override
     public String name() {
@@ -25,12 +25,13 @@ record ExpiredSession() implements Fault {
 
     @Override
     public String title(String victim) {
-        return "end the ZooKeeper session of " + victim;
+        return "expire the ZooKeeper session of " + victim;
     }
 
     @Override
     public Expectation expected(Situation before) {
-        FailureRules.Limit limit = before.rules().afterReport("a node that lost its session registers again at once");
+        FailureRules.Limit limit =
+                before.rules().afterReport("a node that lost its session registers again immediately");
         return new Expectation(Controller.ELECTED, false, limit.waitMs(), limit.rule());
     }
 
@@ -40,22 +41,17 @@ record ExpiredSession() implements Fault {
         Runnable expiry = scene.cluster().nodes().expiryOf(session);
         scene.begin();
         expiry.run();
-        scene.mark(Stage.FAULT, "session 0x" + Long.toHexString(session) + " ends");
+        scene.mark(Stage.FAULT, "session 0x" + Long.toHexString(session) + " expired");
     }
 
     private static long sessionOfController(Scene scene) {
-        try {
-            Stat stat = scene.zooKeeperSession().exists(DeletedZnode.CONTROLLER, false);
-            if (stat == null) {
-                throw new CommandFailure("there is no active controller");
-            }
-            return stat.getEphemeralOwner();
-        } catch (KeeperException e) {
-            throw new CommandFailure("cannot read " + DeletedZnode.CONTROLLER + ": " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while reading " + DeletedZnode.CONTROLLER, e);
+        Stat stat = ZooKeeperView.call(
+                "read " + DeletedZnode.CONTROLLER,
+                () -> scene.zooKeeperSession().checkExists().forPath(DeletedZnode.CONTROLLER));
+        if (stat == null) {
+            throw new CommandFailure("there is no active controller");
         }
+        return stat.getEphemeralOwner();
     }
 
     @Override

@@ -18,22 +18,22 @@ public record FailureRules(Map<String, String> config, int brokers) {
     private static final String BROKER_SESSION = "broker.session.timeout.ms";
     private static final String QUORUM_FETCH = "controller.quorum.fetch.timeout.ms";
 
-    /** A node counts as dead for its silence only if two others notice it. */
+    /** An unresponsive node is declared dead only if two others report it. */
     private static final int BROKERS_FOR_SILENCE = 3;
 
     /** ZooKeeper rounds the end of a session up to its next tick. */
     private static final long TICK_MS = 2_000;
 
     /**
-     * Elections, and the search of clients for the new leaders. Far more than a quick machine needs, and far less than the end of a
-     * session takes.
+     * Allowance for elections and for clients to find the new leaders. Far more than a fast machine needs, and far less than
+     * a session timeout.
      */
     private static final long FAILOVER_MS = 5_000;
 
-    /** The same, where a promise is to be held. */
+    /** The same allowance where Regent promises a fast failover. */
     private static final long PROMPT_FAILOVER_MS = 1_000;
 
-    /** A write every 20 ms, and a client that is told of the new leader at once. */
+    /** A write every 20 ms, and a client that learns of the new leader immediately. */
     private static final long HANDOVER_MS = 100;
 
     /**
@@ -63,23 +63,23 @@ public record FailureRules(Map<String, String> config, int brokers) {
     /** After the death of a process. */
     Limit afterDeath(boolean controller) {
         return watchesConnections()
-                ? new Limit(FAILOVER_MS, "the connections of a dead process close at once")
+                ? new Limit(FAILOVER_MS, "the connections of a dead process close immediately")
                 : afterSession(controller);
     }
 
-    /** After a node has fallen silent. */
+    /** After a node has stopped responding. */
     Limit afterSilence(boolean controller) {
         if (watchesConnections() && number(SILENCE) > 0 && brokers >= BROKERS_FOR_SILENCE) {
             return new Limit(
                     number(SILENCE) + PROMPT_FAILOVER_MS,
-                    "a node that answers most of the others nothing for " + SILENCE + " (" + number(SILENCE)
-                            + ") counts as dead");
+                    "a node that does not respond to a majority of its peers for " + SILENCE + " (" + number(SILENCE)
+                            + ") is declared dead");
         }
         if (watchesConnections() && number(HEARTBEAT) > 0) {
             return new Limit(
                     number(HEARTBEAT) * 4 / 3 + PROMPT_FAILOVER_MS,
-                    "a node that does not answer heartbeats for " + HEARTBEAT + " (" + number(HEARTBEAT)
-                            + ") counts as dead");
+                    "a node that does not respond to heartbeats for " + HEARTBEAT + " (" + number(HEARTBEAT)
+                            + ") is declared dead");
         }
         return afterSession(controller);
     }
@@ -93,18 +93,18 @@ public record FailureRules(Map<String, String> config, int brokers) {
             long timeoutMs = number(ZOOKEEPER_SESSION);
             return new Limit(
                     timeoutMs + TICK_MS + FAILOVER_MS,
-                    "its ZooKeeper session ends after " + ZOOKEEPER_SESSION + " (" + timeoutMs + ")");
+                    "its ZooKeeper session expires after " + ZOOKEEPER_SESSION + " (" + timeoutMs + ")");
         }
         long timeoutMs = number(BROKER_SESSION);
-        String rule = "its session ends after " + BROKER_SESSION + " (" + timeoutMs + ")";
+        String rule = "its session expires after " + BROKER_SESSION + " (" + timeoutMs + ")";
         return controller
                 ? new Limit(
                         timeoutMs + number(QUORUM_FETCH) + FAILOVER_MS,
-                        rule + ", which begins anew when the quorum has another leader")
+                        rule + ", counted from the election of a new quorum leader")
                 : new Limit(timeoutMs + FAILOVER_MS, rule);
     }
 
-    /** While nothing fails that a write needs. */
+    /** After a fault that affects nothing on the write path. */
     Limit undisturbed(String rule) {
         return isRegent()
                 ? new Limit(HANDOVER_MS, rule)

@@ -14,7 +14,7 @@ public interface Fault {
         NONE,
         /** It closes its connections. */
         DEATH,
-        /** Its connections stay open, and it answers nothing. Each request to it waits for the client's own timeout. */
+        /** Its connections stay open, and it does not respond. Each request to it waits for the client's own timeout. */
         SILENCE
     }
 
@@ -23,7 +23,7 @@ public interface Fault {
 
     Set<Need> needs();
 
-    /** How often it happens if the user does not say. */
+    /** The default number of rounds. */
     default int rounds() {
         return 1;
     }
@@ -45,13 +45,13 @@ public interface Fault {
     /** What should happen, and by which rule. Pure. */
     Expectation expected(Situation before);
 
-    /** Does it. */
+    /** Injects the fault. */
     void strike(Scene scene);
 
     /** Undoes it, and waits until all replicas are in sync again; false when they are not in time. */
     boolean undo(Scene scene);
 
-    /** How long it lasts at least, after partitions have taken writes again. */
+    /** How long the fault stays in place after all partitions accept writes again. */
     default long lastsMs() {
         return 500;
     }

@@ -31,7 +31,7 @@ public final class Faults {
         return ALL.stream()
                 .filter(fault -> fault.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure("--fault is "
+                .orElseThrow(() -> new CommandFailure("--fault must be one of "
                         + ALL.stream().map(Fault::name).collect(Collectors.joining(", ")) + ", not: " + name));
     }
 }

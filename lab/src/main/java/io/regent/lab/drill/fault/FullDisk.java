@@ -28,7 +28,7 @@ record FullDisk() implements Fault {
     @Override
     public Expectation expected(Situation before) {
         FailureRules.Limit limit = before.rules()
-                .afterReport("a broker gives up a log directory that takes no records, and others lead its partitions");
+                .afterReport("a broker takes a full log directory offline, and other brokers take over its partitions");
         // The victim restarts to get an empty disk, which ends its term.
         Controller controller = before.victimIsController() ? Controller.EITHER : Controller.STAYS;
         return new Expectation(controller, false, limit.waitMs(), limit.rule());

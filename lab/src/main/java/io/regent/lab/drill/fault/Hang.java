@@ -3,7 +3,7 @@ package io.regent.lab.drill.fault;
 import io.regent.lab.drill.fault.Expectation.Controller;
 import java.util.Set;
 
-/** A broker's process stands still, as in a long pause of its JVM or its machine: SIGSTOP, and later SIGCONT. */
+/** A broker's process is frozen, as in a long pause of its JVM or its host: SIGSTOP, and later SIGCONT. */
 record Hang() implements Fault {
     @Override
     public String name() {

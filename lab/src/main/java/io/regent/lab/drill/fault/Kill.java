@@ -3,7 +3,7 @@ package io.regent.lab.drill.fault;
 import io.regent.lab.drill.fault.Expectation.Controller;
 import java.util.Set;
 
-/** A broker's process ends without a word: {@code kill -9}. */
+/** A broker's process dies without warning: {@code kill -9}. */
 record Kill() implements Fault {
     @Override
     public String name() {

@@ -42,13 +42,13 @@ record KillDuringMoves() implements Fault {
     @Override
     public boolean undo(Scene scene) {
         ReplicaMoves moves = new ReplicaMoves(scene.cluster().bootstrap(), scene.topic());
-        scene.mark(Stage.UNDONE, moves.inProgress() + " partitions still move");
+        scene.mark(Stage.UNDONE, moves.inProgress() + " partitions are still being reassigned");
         moves.unthrottle();
         boolean inSync = KILL.undo(scene);
         boolean moved = scene.await(() -> moves.inProgress() == 0);
         scene.mark(
                 moved ? Stage.MOVED : Stage.GAVE_UP,
-                moved ? "all replicas are where they should be" : "replicas still move");
+                moved ? "all reassignments are complete" : "reassignments are still in progress");
         return inSync && moved;
     }
 }

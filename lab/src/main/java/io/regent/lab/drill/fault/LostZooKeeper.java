@@ -8,7 +8,7 @@ import java.util.Set;
 record LostZooKeeper() implements Fault {
     private static final Servers[] TURNS = {Servers.LEADER, Servers.FOLLOWER, Servers.ALL};
 
-    /** So long that all clients of ZooKeeper notice, and shorter than any session. */
+    /** Long enough that all clients of ZooKeeper notice, and shorter than any session. */
     private static final long LASTS_MS = 3_000;
 
     private static Servers in(int round) {
@@ -37,13 +37,13 @@ record LostZooKeeper() implements Fault {
 
     @Override
     public String title(String victim) {
-        return "kill -9 servers of ZooKeeper, beside " + victim;
+        return "kill -9 ZooKeeper servers while watching " + victim;
     }
 
     @Override
     public Expectation expected(Situation before) {
         String rule = in(before.round()) == Servers.ALL
-                ? "leaders serve without ZooKeeper, and sessions outlast a short outage"
+                ? "leaders keep serving without ZooKeeper, and sessions survive a short outage"
                 : "two of three servers are a quorum, and sessions move to them";
         FailureRules.Limit limit = before.rules().undisturbed(rule);
         return new Expectation(Controller.STAYS, false, limit.waitMs(), limit.rule());

@@ -1,6 +1,6 @@
 package io.regent.lab.drill.fault;
 
-/** What a fault takes. */
+/** What a fault requires. */
 public enum Need {
     /** One broker, which the user can choose. The others hit the active controller, ZooKeeper or all brokers. */
     VICTIM,

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Machines lose power and are back at once: brokers are killed, lose unflushed tails of their logs, and start again.
+ * Machines lose power and restart immediately: brokers are killed, lose unflushed tails of their logs, and start again.
  *
  * @param victims how many brokers fail: others by descending id, and last the round's victim
  * @param staggerMs the time between two of their deaths
@@ -32,18 +32,18 @@ public record PowerCut(int victims, int staggerMs, int damaged) implements Fault
     @Override
     public String title(String victim) {
         if (victims == 1) {
-            return "cut the power of " + victim;
+            return "cut the power to " + victim;
         }
-        return "cut the power of " + victims + " brokers"
-                + (staggerMs == 0 ? " together, among them " : ", " + staggerMs + " ms apart, last ") + victim;
+        return "cut the power to " + victims + " brokers"
+                + (staggerMs == 0 ? " at once, including " : ", " + staggerMs + " ms apart, ending with ") + victim;
     }
 
-    /** A broker that is back at once may be the controller or a leader again. */
+    /** A broker that restarts immediately may be the controller or a leader again. */
     @Override
     public Expectation expected(Situation before) {
         FailureRules.Limit limit = victims == 1 && before.rules().brokers() > 1
                 ? before.rules().afterDeath(before.victimIsController())
-                : new FailureRules.Limit(Expectation.NO_LIMIT, "brokers start again and recover their logs");
+                : new FailureRules.Limit(Expectation.NO_LIMIT, "brokers restart and recover their logs");
         return new Expectation(Controller.EITHER, false, limit.waitMs(), limit.rule());
     }
 

@@ -1,15 +1,13 @@
 package io.regent.lab.drill.fault;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.lab.node.KafkaClients;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -28,14 +26,13 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param bootstrap the cluster's bootstrap.servers
  */
 record ReplicaMoves(String bootstrap, String topic) {
-    /** Bytes a second between brokers, for replicas that are not in sync. */
+    /** Replication throttle in bytes per second, for replicas that are not in sync. */
     private static final String RATE = "100";
 
     private static final List<String> RATES =
             List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
     private static final List<String> REPLICAS =
             List.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
-    private static final long TIMEOUT_S = 60;
 
     /** Begins the moves. */
     void begin() {
@@ -62,13 +59,14 @@ record ReplicaMoves(String bootstrap, String topic) {
         int next = brokers.stream()
                 .filter(broker -> !replicas.contains(broker))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure("every broker has a replica of each partition: none can move"));
+                .orElseThrow(() -> new CommandFailure(
+                        "cannot move replicas: every broker already has a replica of each partition"));
         List<Integer> moved = new ArrayList<>(replicas.subList(0, replicas.size() - 1));
         moved.add(next);
         return moved;
     }
 
-    /** How many partitions still move. */
+    /** How many partitions are still being reassigned. */
     int inProgress() {
         try (Admin admin = admin()) {
             return await(admin.listPartitionReassignments().reassignments()).size();
@@ -103,19 +101,10 @@ record ReplicaMoves(String bootstrap, String topic) {
     }
 
     private Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", bootstrap, "client.id", "regent-drill"));
+        return new KafkaClients(bootstrap).admin(Map.of("client.id", "regent-drill"));
     }
 
     private static <T> T await(KafkaFuture<T> future) {
-        try {
-            return future.get(TIMEOUT_S, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw new CommandFailure("cannot move replicas: " + e.getCause().getMessage(), e);
-        } catch (TimeoutException e) {
-            throw new CommandFailure("cannot move replicas within " + TIMEOUT_S + " s", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while moving replicas", e);
-        }
+        return KafkaClients.await(future, "move replicas");
     }
 }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** All brokers are shut down in order and started again, one after the other, the controller last: as for an upgrade. */
+/** Restarts all brokers gracefully, one at a time and the controller last, as in an upgrade. */
 record RollingRestart() implements Fault {
     @Override
     public String name() {
@@ -25,13 +25,14 @@ record RollingRestart() implements Fault {
 
     @Override
     public String title(String victim) {
-        return "restart all brokers in turn, last " + victim;
+        return "restart all brokers in turn, ending with " + victim;
     }
 
     @Override
     public Expectation expected(Situation before) {
         FailureRules.Limit limit = before.rules()
-                .undisturbed("each broker hands over its leaders before it stops, and tells clients of the new ones");
+                .undisturbed(
+                        "each broker hands over leadership before it stops, and redirects clients to the new leaders");
         return new Expectation(Controller.ELECTED, false, limit.waitMs(), limit.rule());
     }
 

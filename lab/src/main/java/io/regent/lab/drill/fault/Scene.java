@@ -4,7 +4,7 @@ import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.apache.zookeeper.ZooKeeper;
+import org.apache.curator.framework.CuratorFramework;
 
 /**
  * The cluster in which a fault happens, and the timeline on which it leaves its marks.
@@ -27,7 +27,7 @@ public interface Scene {
     int round();
 
     /** The drill's session with the cluster's ZooKeeper. */
-    ZooKeeper zooKeeperSession();
+    CuratorFramework zooKeeperSession();
 
     /** Called when all is prepared: the fault happens now, and the times of all events count from here. */
     void begin();
@@ -56,7 +56,7 @@ public interface Scene {
     /** Waits until a broker is in the ISR of all of its partitions; false when it is not in time. */
     boolean awaitInSync(BrokerAddress broker);
 
-    /** Starts a broker again that does not run or is shutting down, and waits until it is in sync; false when it is not in time. */
+    /** Restarts a broker that is down or shutting down, and waits until it is in sync; false when it is not in time. */
     default boolean startAgain(BrokerAddress broker) {
         if (!cluster().canRestart()) {
             return true;

@@ -3,7 +3,7 @@ package io.regent.lab.drill.fault;
 import io.regent.lab.drill.fault.Expectation.Controller;
 import java.util.Set;
 
-/** A broker is shut down in order: SIGTERM. */
+/** The controlled shutdown of a broker, by SIGTERM. */
 record Stop() implements Fault {
     @Override
     public String name() {
@@ -28,7 +28,8 @@ record Stop() implements Fault {
     @Override
     public Expectation expected(Situation before) {
         FailureRules.Limit limit = before.rules()
-                .undisturbed("a broker hands over its leaders before it stops, and tells clients of the new ones");
+                .undisturbed(
+                        "a broker hands over leadership before it stops, and redirects clients to the new leaders");
         return new Expectation(Controller.electedIf(before.victimIsController()), true, limit.waitMs(), limit.rule());
     }
 

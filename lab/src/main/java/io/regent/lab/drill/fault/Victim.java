@@ -49,6 +49,7 @@ public sealed interface Victim {
     }
 
     private static CommandFailure unreadable(String text, NumberFormatException cause) {
-        return new CommandFailure("--victim is controller, leader, follower, each or a broker id, not: " + text, cause);
+        return new CommandFailure(
+                "--victim must be controller, leader, follower, each or a broker id, not: " + text, cause);
     }
 }

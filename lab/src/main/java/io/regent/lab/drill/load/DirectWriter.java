@@ -15,10 +15,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Writes single records to the leaders that the metadata names, as a client does that starts now. The drill's producer cannot show
- * when a partition takes writes again after its leader fell silent: its requests to that leader wait for their own timeout.
+ * when a partition accepts writes again after its leader stopped responding: its requests to that leader wait for their own timeout.
  *
  * <p>One thread. A write takes at most {@value #TIMEOUT_MS} ms.
  */
@@ -76,15 +77,7 @@ public final class DirectWriter implements AutoCloseable {
     }
 
     private void forget(BrokerAddress leader) {
-        BrokerProbe connection = connections.remove(leader);
-        if (connection != null) {
-            try {
-                connection.close();
-            } catch (IOException e) {
-                // It is not used any more.
-                return;
-            }
-        }
+        Utils.closeQuietly(connections.remove(leader), "the connection to a leader");
     }
 
     @Override

@@ -15,11 +15,12 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * Reads the cluster's metadata from the first broker that answers, but not from the one that is to be killed.
+ * Reads the cluster's metadata from the first broker that responds, but not from the one that is to be killed.
  *
- * <p>One thread. A request takes at most {@value #TIMEOUT_MS} ms a broker. Does not use Kafka's clients, as they cache metadata
+ * <p>One thread. A request takes at most {@value #TIMEOUT_MS} ms per broker. Does not use Kafka's clients, as they cache metadata
  * and retry.
  */
 public final class ClusterObserver implements AutoCloseable {
@@ -45,12 +46,12 @@ public final class ClusterObserver implements AutoCloseable {
         }
     }
 
-    /** The current metadata of any broker; empty when none of them answers. */
+    /** The current metadata of any broker; empty when none responds. */
     public Optional<BrokerView> observe() {
         return firstResponse(endpoint -> true);
     }
 
-    /** The current metadata of any broker but this one; empty when none of them answers. */
+    /** The current metadata of any broker but this one; empty when none responds. */
     public Optional<BrokerView> observeWithout(BrokerAddress victim) {
         return firstResponse(endpoint -> !endpoint.address().equals(victim.address()) && endpoint.id() != victim.id());
     }
@@ -116,14 +117,7 @@ public final class ClusterObserver implements AutoCloseable {
     }
 
     private void disconnect() {
-        if (probe != null) {
-            try {
-                probe.close();
-            } catch (IOException e) {
-                // No data is lost with it.
-                probe = null;
-            }
-        }
+        Utils.closeQuietly(probe, "the connection to a broker");
         probe = null;
         current = null;
     }

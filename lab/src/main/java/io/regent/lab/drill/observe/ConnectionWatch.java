@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Holds an idle connection to a broker, to learn when the operating system closes it: the first sign of the broker's death.
@@ -27,40 +28,29 @@ public final class ConnectionWatch implements AutoCloseable {
      * @throws IOException when the broker does not accept the connection
      */
     @SuppressWarnings("AddressSelection") // Connects to the first address of the host name, as Kafka's clients do.
-    public ConnectionWatch(BrokerAddress broker, Listener testimony) throws IOException {
+    public ConnectionWatch(BrokerAddress broker, Listener listener) throws IOException {
         socket.connect(new InetSocketAddress(broker.host(), broker.port()), CONNECT_TIMEOUT_MS);
-        Thread thread = new Thread(() -> watch(testimony), "death-witness");
+        Thread thread = new Thread(() -> watch(listener), "connection-watch");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void watch(Listener testimony) {
+    private void watch(Listener listener) {
         try {
             // A broker sends nothing without a request. Ignore data: only the end of the stream counts.
             socket.getInputStream().transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
             // A reset means the same as an orderly close.
-            report(testimony);
-            return;
         }
-        report(testimony);
-    }
-
-    private void report(Listener testimony) {
         long now = System.nanoTime();
         if (!closed) {
-            testimony.connectionClosed(now);
+            listener.connectionClosed(now);
         }
     }
 
     @Override
     public void close() {
         closed = true;
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // The connection is not used any more.
-            return;
-        }
+        Utils.closeQuietly(socket, "the idle connection to a broker");
     }
 }

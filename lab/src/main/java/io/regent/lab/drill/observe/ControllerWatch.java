@@ -6,11 +6,12 @@ import io.regent.cli.node.ZooKeeperView;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
-import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
@@ -29,6 +30,9 @@ public final class ControllerWatch implements AutoCloseable {
 
         void elected(ActiveController controller, long nanos);
     }
+
+    /** One instance, so that setting the watch twice in a session does not duplicate events. */
+    private final Watcher watcher = this::changed;
 
     private final String connectString;
     private volatile ZooKeeperView view;
@@ -54,10 +58,13 @@ public final class ControllerWatch implements AutoCloseable {
         this.listener = next;
     }
 
-    /** The current active controller. If an outage of ZooKeeper has cost the session, the watch goes on in a new one. */
+    /** The current active controller. If the session has expired, the watch continues in a new one. */
     public ActiveController controller() {
         try {
-            return view.controller();
+            ActiveController controller = view.controller();
+            // Curator replaces an expired session by itself, but does not restore its watches.
+            arm(EventType.None);
+            return controller;
         } catch (CommandFailure sessionLost) {
             view.close();
             connect();
@@ -65,10 +72,11 @@ public final class ControllerWatch implements AutoCloseable {
         }
     }
 
-    public ZooKeeper client() {
-        return view.client();
+    public CuratorFramework curator() {
+        return view.curator();
     }
 
+    /** Uses ZooKeeper's own client: Curator's first background call would load classes on the thread that times the events. */
     private void arm(EventType after) {
         AsyncCallback.StatCallback reply = (int code, String path, Object context, Stat stat) -> {
             if (code == KeeperException.Code.OK.intValue() && after == EventType.NodeDeleted) {
@@ -76,7 +84,7 @@ public final class ControllerWatch implements AutoCloseable {
                 readController(System.nanoTime());
             }
         };
-        view.client().exists(PATH, this::changed, reply, null);
+        view.client().exists(PATH, watcher, reply, null);
     }
 
     private void changed(WatchedEvent event) {

@@ -1,11 +1,11 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.common.BoundProcess;
+import io.regent.cli.common.Processes;
 import io.regent.cli.node.NodeLauncher;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Starts each node as a {@link BoundProcess}. Immutable; any thread. */
+/** Starts each node as a {@link Processes#bound bound} process. Immutable; any thread. */
 public record BoundLauncher(NodeLauncher launcher) implements NodeLauncher {
     @Override
     public String name() {
@@ -14,11 +14,11 @@ public record BoundLauncher(NodeLauncher launcher) implements NodeLauncher {
 
     @Override
     public List<String> zooKeeperCommand(Path properties) {
-        return BoundProcess.command(launcher.zooKeeperCommand(properties));
+        return Processes.bound(launcher.zooKeeperCommand(properties));
     }
 
     @Override
     public List<String> brokerCommand(Path properties) {
-        return BoundProcess.command(launcher.brokerCommand(properties));
+        return Processes.bound(launcher.brokerCommand(properties));
     }
 }

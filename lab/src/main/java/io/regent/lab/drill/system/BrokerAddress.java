@@ -17,7 +17,7 @@ public record BrokerAddress(int id, String host, int port) {
     public static BrokerAddress parse(String option, String text) {
         Matcher parts = HOST_AND_PORT.matcher(text);
         if (!parts.matches() || Integer.parseInt(parts.group(2)) > MAX_PORT) {
-            throw new CommandFailure(option + " is host:port, not: " + text);
+            throw new CommandFailure(option + " must be host:port, not: " + text);
         }
         return new BrokerAddress(-1, parts.group(1), Integer.parseInt(parts.group(2)));
     }

@@ -38,7 +38,7 @@ public interface ClusterUnderTest extends AutoCloseable {
      * Returns the directory.
      */
     default String failDisk(BrokerAddress victim, String topic) {
-        throw new CommandFailure("log directories fail only in a cluster of the drill's own");
+        throw new CommandFailure("log directory failures require a cluster that the drill has started");
     }
 
     /**
@@ -47,7 +47,7 @@ public interface ClusterUnderTest extends AutoCloseable {
      * @throws CommandFailure when the drill has not started them itself
      */
     default OwnNodes nodes() {
-        throw new CommandFailure("only kill -9 reaches the brokers of " + description());
+        throw new CommandFailure("only --fault kill is supported on " + description());
     }
 
     /** Starts a broker again that was killed or is shutting down, without waiting until it serves. Returns a description for the timeline. */

@@ -58,8 +58,9 @@ public sealed interface DrilledSystem {
         @Override
         public OwnCluster start(ClusterShape shape, Consumer<String> progress) {
             ClassArchive.prepare(progress);
-            progress.accept("Starting " + (shape.zooKeepers() == 1 ? "a ZooKeeper" : shape.zooKeepers() + " ZooKeepers")
-                    + " and " + shape.brokers() + " brokers of " + launcher.name());
+            progress.accept(
+                    "Starting " + (shape.zooKeepers() == 1 ? "ZooKeeper" : shape.zooKeepers() + " ZooKeeper servers")
+                            + " and " + shape.brokers() + " brokers of " + launcher.name());
             return OwnCluster.start(launcher, shape);
         }
     }
@@ -69,10 +70,10 @@ public sealed interface DrilledSystem {
         @Override
         public OwnCluster start(ClusterShape shape, Consumer<String> progress) {
             if (shape.logDirs() > 1) {
-                throw new CommandFailure("in KRaft mode each broker of a drill has one log directory");
+                throw new CommandFailure("a drill in KRaft mode supports only one log directory per broker");
             }
-            progress.accept("Starting " + shape.brokers() + " brokers of " + launcher.name()
-                    + ", each of them a controller as well");
+            progress.accept(
+                    "Starting " + shape.brokers() + " brokers of " + launcher.name() + ", each also a controller");
             return OwnCluster.startQuorum(launcher, shape);
         }
     }

@@ -1,13 +1,15 @@
 package io.regent.lab.drill.system;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
@@ -17,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public final class ExternalCluster implements ClusterUnderTest {
     /** More than an ssh command needs; a command that hangs must not block the drill. */
-    private static final long COMMAND_TIMEOUT_S = 60;
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
 
     /** Host names are put into a shell command, so they must not contain characters that the shell interprets. */
     private static final Pattern PLAIN_HOST = Pattern.compile("[A-Za-z0-9.:_-]*");
@@ -60,7 +62,7 @@ public final class ExternalCluster implements ClusterUnderTest {
     @Override
     public String kill(BrokerAddress victim) {
         run(killCommand, victim, "--kill-command");
-        return "broker " + victim.id() + " (by the command given)";
+        return "broker " + victim.id() + " (--kill-command)";
     }
 
     @Override
@@ -71,14 +73,14 @@ public final class ExternalCluster implements ClusterUnderTest {
     @Override
     public String restart(BrokerAddress victim) {
         run(restartCommand, victim, "--restart-command");
-        return "broker " + victim.id() + " (by the command given)";
+        return "broker " + victim.id() + " (--restart-command)";
     }
 
     /** Replaces the placeholders. */
     static String filled(String command, BrokerAddress victim) {
         if (!PLAIN_HOST.matcher(victim.host()).matches()) {
-            throw new CommandFailure(
-                    "broker " + victim.id() + " has a host name that is unsafe in a command: " + victim.host());
+            throw new CommandFailure("broker " + victim.id()
+                    + " has a host name that cannot safely be passed to a shell: " + victim.host());
         }
         return command.replace("{id}", Integer.toString(victim.id()))
                 .replace("{host}", victim.host())
@@ -86,38 +88,27 @@ public final class ExternalCluster implements ClusterUnderTest {
     }
 
     private static void run(String command, BrokerAddress victim, String option) {
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", filled(command, victim));
-        shell.environment()
-                .putAll(Map.of(
-                        "REGENT_BROKER_ID",
-                        Integer.toString(victim.id()),
-                        "REGENT_BROKER_HOST",
-                        victim.host(),
-                        "REGENT_BROKER_PORT",
-                        Integer.toString(victim.port())));
+        List<String> shell = List.of("sh", "-c", filled(command, victim));
+        Map<String, String> environment = Map.of(
+                "REGENT_BROKER_ID",
+                Integer.toString(victim.id()),
+                "REGENT_BROKER_HOST",
+                victim.host(),
+                "REGENT_BROKER_PORT",
+                Integer.toString(victim.port()));
         try {
             // To a file, not a pipe: a server that the command leaves in the background would keep a pipe open forever.
             Path output = Files.createTempFile("regent-drill-command", ".log");
             try {
-                Process process = shell.redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
-                boolean ended = process.waitFor(COMMAND_TIMEOUT_S, TimeUnit.SECONDS);
-                if (!ended) {
-                    process.destroyForcibly();
-                    throw new CommandFailure(option + " did not end within " + COMMAND_TIMEOUT_S + " s");
-                }
-                if (process.exitValue() != 0) {
-                    throw new CommandFailure(option + " ended with " + process.exitValue() + ": " + beginning(output));
+                int exitCode = Processes.run(shell, environment, output, COMMAND_TIMEOUT);
+                if (exitCode != 0) {
+                    throw new CommandFailure(option + " exited with code " + exitCode + ": " + beginning(output));
                 }
             } finally {
                 Files.deleteIfExists(output);
             }
         } catch (IOException e) {
-            throw new CommandFailure("cannot run " + option + ": " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while running " + option, e);
+            throw new CommandFailure(option + " failed: " + e.getMessage(), e);
         }
     }
 

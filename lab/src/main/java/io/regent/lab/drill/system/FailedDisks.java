@@ -43,7 +43,7 @@ final class FailedDisks {
     }
 
     /** Restores all directories with their contents. Their brokers must not run. */
-    void mend() {
+    void repair() {
         asideByDir.forEach((dir, aside) -> {
             try {
                 Files.delete(dir);

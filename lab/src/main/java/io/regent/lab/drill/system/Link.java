@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * A way from some clients to one server of this machine: a proxy that forwards connections, and can be cut. While it is cut it
  * behaves like a network that drops all packets. Connections stay open and silent, new ones are not accepted, and what was sent
- * arrives when the link is mended.
+ * arrives when the link is restored.
  *
  * <p>While the server does not listen, the link refuses connections, too, so that both look alike to those who watch the server.
  *
@@ -86,7 +86,7 @@ final class Link implements AutoCloseable {
         var unused = channel.connect(address);
     }
 
-    synchronized void mend() {
+    synchronized void restore() {
         fillers.forEach(Link::closeQuietly);
         fillers.clear();
         gate.open();
@@ -191,7 +191,7 @@ final class Link implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        mend();
+        restore();
         ServerSocket socket = listening;
         if (socket != null) {
             closeQuietly(socket);

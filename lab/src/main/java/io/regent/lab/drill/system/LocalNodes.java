@@ -40,17 +40,17 @@ final class LocalNodes implements OwnNodes {
 
     @Override
     public String stop(BrokerAddress broker) {
-        return signal(broker, Signal.TERM, " shuts down");
+        return signal(broker, Signal.TERM, " is shutting down");
     }
 
     @Override
     public String pause(BrokerAddress broker) {
-        return signal(broker, Signal.STOP, " stands still");
+        return signal(broker, Signal.STOP, " is paused");
     }
 
     @Override
     public String resume(BrokerAddress broker) {
-        return signal(broker, Signal.CONT, " goes on");
+        return signal(broker, Signal.CONT, " is resumed");
     }
 
     private String signal(BrokerAddress broker, Signal signal, String what) {
@@ -62,13 +62,13 @@ final class LocalNodes implements OwnNodes {
     @Override
     public String cutOff(BrokerAddress broker, boolean fromZooKeeperOnly) {
         connections().cut(broker.id(), fromZooKeeperOnly);
-        return "broker " + broker.id() + " is cut off from " + (fromZooKeeperOnly ? "ZooKeeper" : "all others");
+        return "broker " + broker.id() + " is cut off from " + (fromZooKeeperOnly ? "ZooKeeper" : "all other nodes");
     }
 
     @Override
     public String reconnect(BrokerAddress broker) {
-        connections().mend();
-        return "broker " + broker.id() + " reaches the others";
+        connections().restore();
+        return "broker " + broker.id() + " is reconnected";
     }
 
     private Network connections() {
@@ -90,8 +90,8 @@ final class LocalNodes implements OwnNodes {
     /** @throws CommandFailure when a broker that was stopped or killed does not end in time */
     void awaitEnd(BrokerAddress broker) {
         if (!cluster.awaitEnd(NodeName.broker(broker.id()), END_TIMEOUT_MS)) {
-            throw new CommandFailure(
-                    "broker " + broker.id() + " still runs " + END_TIMEOUT_MS / 1_000 + " s after it was stopped");
+            throw new CommandFailure("broker " + broker.id() + " is still running " + END_TIMEOUT_MS / 1_000
+                    + " s after it was stopped");
         }
     }
 

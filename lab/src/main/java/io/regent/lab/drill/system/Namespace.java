@@ -1,7 +1,7 @@
 package io.regent.lab.drill.system;
 
+import io.regent.cli.common.Processes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,9 +16,7 @@ final class Namespace implements AutoCloseable {
 
     /** @throws IOException where the user may not make one, or a program for it is missing */
     Namespace() throws IOException {
-        holder = new ProcessBuilder("unshare", "--net", "sh", "-c", "ip link set lo up && echo && exec cat")
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        holder = Processes.startPiped(List.of("unshare", "--net", "sh", "-c", "ip link set lo up && echo && exec cat"));
         if (holder.getInputStream().read() < 0) {
             throw new IOException("cannot make a network namespace");
         }
@@ -54,10 +52,9 @@ final class Namespace implements AutoCloseable {
     }
 
     private static void execute(List<String> command) throws IOException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.onExit().join().exitValue() != 0) {
-            throw new IOException(command.getLast() + ": " + output.strip());
+        Processes.Result result = Processes.run(command, Processes.UTILITY_TIMEOUT);
+        if (!result.succeeded()) {
+            throw new IOException(command.getLast() + ": " + result.output());
         }
     }
 

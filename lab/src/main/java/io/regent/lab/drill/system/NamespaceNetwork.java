@@ -31,7 +31,7 @@ final class NamespaceNetwork implements Network {
     private static final Logger LOG = LoggerFactory.getLogger(NamespaceNetwork.class);
     private static final int FIRST_BROKER_ADDRESS = 10;
 
-    /** Of the range for tests of networks (RFC 2544). Random, since several drills may run at once. */
+    /** From the address range reserved for network tests (RFC 2544). Random, since several drills may run at once. */
     private final String subnet = "198.19." + ThreadLocalRandom.current().nextInt(256) + ".";
 
     private final String clientHost = subnet + 1;
@@ -55,7 +55,7 @@ final class NamespaceNetwork implements Network {
             network.tryOut(Collections.min(brokerIds));
             return Optional.of(network);
         } catch (IOException | CommandFailure e) {
-            LOG.debug("No network namespaces: {}", e.getMessage());
+            LOG.debug("Cannot use network namespaces; falling back to proxies: {}", e.getMessage());
             if (network != null) {
                 network.close();
             }
@@ -101,7 +101,7 @@ final class NamespaceNetwork implements Network {
     /** The kernel may lack routing rules, and the machine's firewall may keep brokers from ZooKeeper. */
     private void tryOut(int broker) throws IOException {
         cut(broker, false);
-        mend();
+        restore();
         try (ServerSocket server = new ServerSocket()) {
             server.bind(new InetSocketAddress(zooKeeperHost, 0));
             brokers.get(broker)
@@ -140,7 +140,7 @@ final class NamespaceNetwork implements Network {
     }
 
     @Override
-    public void mend() {
+    public void restore() {
         changeRules("delete", dropped);
         dropped.clear();
     }

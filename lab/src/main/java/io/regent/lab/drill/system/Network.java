@@ -39,7 +39,7 @@ interface Network extends AutoCloseable {
     void cut(int broker, boolean fromZooKeeperOnly);
 
     /** Ends all cuts. */
-    void mend();
+    void restore();
 
     @Override
     void close();

@@ -5,9 +5,9 @@ import io.regent.cli.cluster.ClusterState;
 import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.cluster.Readiness;
-import io.regent.cli.common.BoundProcess;
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Processes;
 import io.regent.cli.common.TemporaryDirectory;
 import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.NodeLauncher;
@@ -171,7 +171,7 @@ public final class OwnCluster implements ClusterUnderTest {
         return residentKb(cluster.brokers());
     }
 
-    /** The same of all ZooKeeper servers. */
+    /** The same for all ZooKeeper servers. */
     public long zooKeeperResidentKb() {
         return residentKb(cluster.state().zooKeepers());
     }
@@ -237,7 +237,7 @@ public final class OwnCluster implements ClusterUnderTest {
     public String restart(BrokerAddress victim) {
         NodeName node = NodeName.broker(victim.id());
         nodes.awaitEnd(victim);
-        failedDisks.mend();
+        failedDisks.repair();
         startNode(node);
         return "broker " + victim.id() + " (pid " + cluster.pidOf(node) + ")";
     }
@@ -252,7 +252,7 @@ public final class OwnCluster implements ClusterUnderTest {
     }
 
     private void prepareNode(NodeName node, List<String> command) {
-        cleanUp.before(() -> cluster.prepare(node, BoundProcess.command(command)));
+        cleanUp.before(() -> cluster.prepare(node, Processes.bound(command)));
     }
 
     private void clear() {

@@ -10,10 +10,10 @@ import org.apache.kafka.common.TopicPartition;
  * <p>One thread.
  */
 public interface OwnNodes {
-    /** Has a broker shut down in order, without waiting for its end. */
+    /** Starts a controlled shutdown of a broker, without waiting for it to exit. */
     String stop(BrokerAddress broker);
 
-    /** Halts a broker's process: its connections stay, and it answers nothing. */
+    /** Pauses a broker's process: its connections stay open, but it does not respond. */
     String pause(BrokerAddress broker);
 
     /** Lets a halted process go on. */

@@ -133,8 +133,8 @@ final class ProxyNetwork implements Network {
     }
 
     @Override
-    public void mend() {
-        routes.forEach(route -> route.link().mend());
+    public void restore() {
+        routes.forEach(route -> route.link().restore());
     }
 
     @Override

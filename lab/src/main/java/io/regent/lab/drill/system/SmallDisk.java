@@ -1,6 +1,7 @@
 package io.regent.lab.drill.system;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Processes;
 import io.regent.cli.node.NodeLauncher;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,10 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Starts brokers each of which sees a small file system in place of one of its directories: a tmpfs in a mount name space, which
+ * Starts brokers each of which sees a small file system in place of one of its directories: a tmpfs in a mount namespace, which
  * Linux gives to ordinary users as well. It is empty at each start of the broker, like a new disk.
  *
  * <p>Immutable; any thread.
@@ -24,34 +24,24 @@ record SmallDisk(NodeLauncher launcher, String directory) implements NodeLaunche
     private static final String SIZE = "128m";
 
     private static final List<String> OWN_MOUNTS = List.of("unshare", "--map-root-user", "--mount");
-    private static final long CHECK_TIMEOUT_S = 10;
 
-    /** @throws CommandFailure when this system does not let the user mount a file system in a name space */
+    /** @throws CommandFailure when this system does not let the user mount a file system in a namespace */
     static void requirePossible() {
         List<String> command = new ArrayList<>(OWN_MOUNTS);
         command.addAll(List.of("mount", "-t", "tmpfs", "tmpfs", "/mnt"));
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (process.waitFor(CHECK_TIMEOUT_S, TimeUnit.SECONDS) && process.exitValue() == 0) {
-                return;
+            if (!Processes.run(command, Processes.UTILITY_TIMEOUT).succeeded()) {
+                throw impossible(null);
             }
-            process.destroyForcibly();
         } catch (IOException e) {
             throw impossible(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw impossible(e);
         }
-        throw impossible(null);
     }
 
     private static CommandFailure impossible(Exception cause) {
         return new CommandFailure(
-                "--fault disk needs a small file system for each broker, and this system lets you mount none (unshare"
-                        + " --map-root-user --mount fails); --failing-disks works everywhere",
+                "--fault disk needs a small file system for each broker, but you cannot mount one on this system (unshare --map-root-user --mount failed); use"
+                        + " --failing-disks instead",
                 cause);
     }
 

@@ -1,9 +1,8 @@
 package io.regent.lab.drill.transfer;
 
+import io.regent.lab.node.KafkaClients;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -17,7 +16,7 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
  *
  * @param prefix of the names of topics, groups and transactional ids
  */
-record TransferClients(String bootstrap, String prefix) {
+record TransferClients(KafkaClients clients, String prefix) {
     static final String ORDERS = "-orders";
     static final String ACCOUNTS = "-accounts";
 
@@ -38,15 +37,12 @@ record TransferClients(String bootstrap, String prefix) {
     }
 
     Producer<byte[], Integer> orderProducer() {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap), new ByteArraySerializer(), new IntegerSerializer());
+        return clients.producer(Map.of(), new IntegerSerializer());
     }
 
     Consumer<byte[], Integer> orderConsumer(int worker) {
-        return new KafkaConsumer<>(
+        return clients.consumer(
                 Map.of(
-                        "bootstrap.servers",
-                        bootstrap,
                         "group.id",
                         id(worker),
                         "enable.auto.commit",
@@ -57,21 +53,14 @@ record TransferClients(String bootstrap, String prefix) {
                         FETCH_WAIT_MS,
                         "isolation.level",
                         "read_committed"),
-                new ByteArrayDeserializer(),
                 new IntegerDeserializer());
     }
 
     Producer<byte[], byte[]> bookingProducer(int worker) {
-        return new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap, "transactional.id", id(worker)),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
+        return clients.producer(Map.of("transactional.id", id(worker)), new ByteArraySerializer());
     }
 
     Consumer<byte[], byte[]> bookingConsumer(IsolationLevel isolation) {
-        return new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "isolation.level", isolation.toString()),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer());
+        return clients.consumer(Map.of("isolation.level", isolation.toString()), new ByteArrayDeserializer());
     }
 }

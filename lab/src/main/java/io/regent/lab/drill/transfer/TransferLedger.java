@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** The answers to the producers for their orders and transactions, both numbered from 0. Any thread. */
+/** The responses that the producers received for their orders and transactions, both numbered from 0. Any thread. */
 final class TransferLedger {
     /** How a transaction ends. Until its commit is requested, it can only be aborted. */
     enum Outcome {

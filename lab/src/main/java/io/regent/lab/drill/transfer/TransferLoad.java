@@ -1,6 +1,7 @@
 package io.regent.lab.drill.transfer;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.lab.node.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ public final class TransferLoad implements AutoCloseable {
     private static final int WORKERS = 3;
 
     public static final String DESCRIPTION = WORKERS + " producers move amounts between " + Booking.ACCOUNTS
-            + " partitions, with the offset of the order in the same transaction, and abort one in "
+            + " partitions, commit the order's offset in the same transaction, and abort one in "
             + TransferWorker.ABORT_EVERY;
 
     private static final Duration POLL = Duration.ofMillis(100);
@@ -29,7 +30,7 @@ public final class TransferLoad implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 10_000;
 
     /** Waits until a condition holds; false when it does not in time. */
-    public interface Patience {
+    public interface Waiter {
         boolean await(BooleanSupplier condition);
     }
 
@@ -40,7 +41,7 @@ public final class TransferLoad implements AutoCloseable {
 
     /** @param prefix of the names of its topics, groups and transactional ids */
     public TransferLoad(String bootstrap, String prefix) {
-        clients = new TransferClients(bootstrap, prefix);
+        clients = new TransferClients(new KafkaClients(bootstrap), prefix);
         workers = IntStream.range(0, WORKERS)
                 .mapToObj(number -> new TransferWorker(clients, ledger, number))
                 .toList();
@@ -52,31 +53,31 @@ public final class TransferLoad implements AutoCloseable {
     }
 
     /** @throws CommandFailure unless each producer commits a transaction in time */
-    public void start(Patience patience) {
+    public void start(Waiter waiter) {
         workers.forEach(worker ->
                 threads.add(Thread.ofPlatform().daemon().name("transfers").start(worker)));
-        if (!patience.await(() -> workers.stream().allMatch(TransferWorker::hasCommitted))) {
-            throw new CommandFailure("transactions do not commit before any fault: "
+        if (!waiter.await(() -> workers.stream().allMatch(TransferWorker::hasCommitted))) {
+            throw new CommandFailure("cannot commit transactions, even before the first fault: "
                     + workers.stream()
                             .map(TransferWorker::lastError)
                             .filter(error -> !error.isEmpty())
                             .findFirst()
-                            .orElse("no coordinator has answered"));
+                            .orElse("no transaction coordinator responded"));
         }
     }
 
-    /** Has the remaining orders carried out, and reads all accounts. */
-    public TransferVerdict finish(Patience patience) {
+    /** Waits until the remaining orders are processed, and reads all accounts. */
+    public TransferVerdict finish(Waiter waiter) {
         workers.forEach(TransferWorker::finish);
-        if (!patience.await(() -> unfinished() == 0)) {
+        if (!waiter.await(() -> unfinished() == 0)) {
             close();
         }
         TransferAudit audit = new TransferAudit(ledger.snapshot());
         try {
-            long hanging = readAccounts(audit, patience);
+            long hanging = readAccounts(audit, waiter);
             return audit.verdict(hanging, unfinished());
         } catch (KafkaException e) {
-            throw new CommandFailure("the accounts cannot be read back: " + e.getMessage(), e);
+            throw new CommandFailure("cannot read the accounts back: " + e.getMessage(), e);
         }
     }
 
@@ -85,7 +86,7 @@ public final class TransferLoad implements AutoCloseable {
     }
 
     /** Returns how many partitions cannot be read to their high watermark, as behind a transaction that never ends. */
-    private long readAccounts(TransferAudit audit, Patience patience) {
+    private long readAccounts(TransferAudit audit, Waiter waiter) {
         List<TopicPartition> accounts = IntStream.range(0, Booking.ACCOUNTS)
                 .mapToObj(account -> new TopicPartition(clients.accounts(), account))
                 .toList();
@@ -102,7 +103,7 @@ public final class TransferLoad implements AutoCloseable {
             };
             boolean moves = true;
             while (moves && !unreadEnds.isEmpty()) {
-                moves = patience.await(progress);
+                moves = waiter.await(progress);
             }
             return unreadEnds.size();
         }

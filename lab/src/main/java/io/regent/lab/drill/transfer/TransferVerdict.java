@@ -21,7 +21,7 @@ public record TransferVerdict(Map<TransferFigure, Long> figures) {
     /** One line for people. */
     public String text() {
         return passed()
-                ? "Each order was carried out once, the sum is unchanged, and nothing aborted is visible."
+                ? "Each order was processed exactly once, the total is unchanged, and no aborted record is visible."
                 : String.join(" ", violations());
     }
 

@@ -130,7 +130,7 @@ class ControlRequestResponderTest {
     void whatNobodyWouldAskIsRefused() {
         short version = 4;
         assertThatThrownBy(() -> send(ApiKeys.LEADER_AND_ISR, version, leaderAndIsr(version)))
-                .hasMessage("LeaderAndIsr came in version 4; this benchmark understands 5 and later");
+                .hasMessage("LeaderAndIsr version 4 is not supported; this benchmark needs version 5 or later");
     }
 
     private AbstractResponse send(ApiKeys key, short version, AbstractRequest request) {
@@ -138,7 +138,7 @@ class ControlRequestResponderTest {
         ByteBuffer frame = request.serializeWithHeader(header);
         byte[] bytes = new byte[frame.remaining()];
         frame.get(bytes);
-        ByteBuffer answer = answers.answer(bytes, seen -> {
+        ByteBuffer answer = answers.respond(bytes, seen -> {
             head = seen;
             return verdict == Errors.NONE
                     ? new StateRequestParser.HeaderResult(

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.curator.framework.CuratorFramework;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,7 +58,7 @@ class FaultsTest {
         }
 
         @Override
-        public ZooKeeper zooKeeperSession() {
+        public CuratorFramework zooKeeperSession() {
             throw new UnsupportedOperationException();
         }
 
@@ -286,7 +286,7 @@ class FaultsTest {
         Expectation ofAnother = new FullDisk().expected(new Situation(rules, false, 1));
 
         assertThat(ofController.differences(0, true)).isEmpty();
-        assertThat(ofAnother.differences(0, true)).containsExactly("the controller did not stay");
+        assertThat(ofAnother.differences(0, true)).containsExactly("the controller changed");
     }
 
     @Test

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterEach;
@@ -49,11 +48,11 @@ class ControllerWatchTest {
                     elected.complete(controller);
                 }
             });
-            watch.client().getTestable().injectSessionExpiration();
+            watch.curator().getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
 
             assertThat(watch.controller().exists()).isFalse();
             byte[] znode = "{\"version\":1,\"brokerid\":3,\"timestamp\":\"0\"}".getBytes(StandardCharsets.UTF_8);
-            watch.client().create("/controller", znode, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            watch.curator().create().withMode(CreateMode.EPHEMERAL).forPath("/controller", znode);
 
             assertThat(elected.get(30, TimeUnit.SECONDS).brokerId()).isEqualTo(3);
         }

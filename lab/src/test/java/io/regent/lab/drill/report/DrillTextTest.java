@@ -93,7 +93,7 @@ class DrillTextTest {
 
         assertThat(late.passed()).isFalse();
         assertThat(text(late))
-                .contains("kill: NOT as expected, a partition waited 1001 ms for a write, and not 1000 at most")
+                .contains("kill: NOT as expected, a partition waited 1001 ms for a write (limit: 1000 ms)")
                 .last()
                 .asString()
                 .startsWith("FAILED");
@@ -119,6 +119,6 @@ class DrillTextTest {
                 SampleDrills.with(result(verdict(0, 0), true), new TransferVerdict(Map.of(TransferFigure.SUM, -5L)));
 
         assertThat(result.passed()).isFalse();
-        assertThat(text(result)).endsWith("FAILED: Change of the sum of all accounts: -5.");
+        assertThat(text(result)).endsWith("FAILED: Change in the sum of all accounts: -5.");
     }
 }

@@ -46,7 +46,6 @@ class JudgementTest {
 
         assertThat(judged)
                 .singleElement()
-                .satisfies(judgement ->
-                        assertThat(judgement.differences()).containsExactly("the controller did not stay"));
+                .satisfies(judgement -> assertThat(judgement.differences()).containsExactly("the controller changed"));
     }
 }

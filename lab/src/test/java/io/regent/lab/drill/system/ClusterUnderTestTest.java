@@ -27,7 +27,7 @@ class ClusterUnderTestTest {
         ExternalCluster cluster = new ExternalCluster("h:1", "echo no such broker; exit 3", null, null);
         assertThatThrownBy(() -> cluster.kill(VICTIM))
                 .isInstanceOf(CommandFailure.class)
-                .hasMessage("--kill-command ended with 3: no such broker");
+                .hasMessage("--kill-command exited with code 3: no such broker");
     }
 
     @Test

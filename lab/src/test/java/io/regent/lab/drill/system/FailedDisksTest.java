@@ -31,7 +31,7 @@ class FailedDisksTest {
         assertThatThrownBy(() -> Files.createFile(dirs.get(1).resolve("checkpoint")))
                 .isInstanceOf(IOException.class);
 
-        disks.mend();
+        disks.repair();
         assertThat(partition).isDirectory();
     }
 

@@ -77,7 +77,7 @@ class LinkTest {
             accepted.setSoTimeout(SHORT_MS);
             assertThatThrownBy(() -> accepted.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
 
-            link.mend();
+            link.restore();
             accepted.setSoTimeout(LONG_MS);
             assertThat(accepted.getInputStream().read()).isEqualTo(2);
         }
@@ -88,7 +88,7 @@ class LinkTest {
         link.cut();
         assertThatThrownBy(() -> connect(SHORT_MS)).isInstanceOf(SocketTimeoutException.class);
 
-        link.mend();
+        link.restore();
         assertThat(accepts()).isTrue();
     }
 

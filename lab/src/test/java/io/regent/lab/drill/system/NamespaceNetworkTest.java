@@ -50,7 +50,7 @@ class NamespaceNetworkTest {
         assertDropped("0.0.0.0", 1);
         assertArrives("0.0.0.0", 2);
 
-        network.mend();
+        network.restore();
         assertArrives("0.0.0.0", 1);
     }
 

@@ -1,0 +1,62 @@
+package io.regent.lab.node;
+
+import io.regent.cli.common.CommandFailure;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serializer;
+
+/** Creates all of Kafka's Java clients that drills and comparisons use. The caller closes them. Any thread. */
+public record KafkaClients(String bootstrap) {
+
+    private static final long ADMIN_TIMEOUT_S = 60;
+
+    public Admin admin(Map<String, ?> settings) {
+        return Admin.create(withConnection(settings));
+    }
+
+    public <V> Producer<byte[], V> producer(Map<String, ?> settings, Serializer<V> values) {
+        return new KafkaProducer<>(withConnection(settings), new ByteArraySerializer(), values);
+    }
+
+    public <V> Consumer<byte[], V> consumer(Map<String, ?> settings, Deserializer<V> values) {
+        return new KafkaConsumer<>(withConnection(settings), new ByteArrayDeserializer(), values);
+    }
+
+    /** Adds the settings that every client needs to reach the cluster. */
+    private Map<String, Object> withConnection(Map<String, ?> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("bootstrap.servers", bootstrap);
+        return all;
+    }
+
+    /**
+     * Waits for the result of an admin request.
+     *
+     * @param action completes "cannot ...", for example "move replicas"
+     * @throws CommandFailure if the request fails or times out
+     */
+    public static <T> T await(KafkaFuture<T> future, String action) {
+        try {
+            return future.get(ADMIN_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new CommandFailure("cannot " + action + ": " + e.getCause().getMessage(), e);
+        } catch (TimeoutException e) {
+            throw new CommandFailure("cannot " + action + " within " + ADMIN_TIMEOUT_S + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("interrupted while trying to " + action, e);
+        }
+    }
+}

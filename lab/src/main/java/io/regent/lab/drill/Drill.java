@@ -172,8 +172,7 @@ public final class Drill {
         BrokerAddress victim = choose(step.victim().in(number), before, controller);
         boolean recovered = !step.diskFailsIn(number) || new DiskFailure(context, victim).run();
         BrokerView atFault = context.observer().observeWithout(victim).orElse(before);
-        FailureRules rules =
-                new FailureRules(
+        FailureRules rules = new FailureRules(
                 DrillClients.settingsOf(cluster.bootstrap(), victim.id()),
                 before.live().size());
         DrillRound round = new DrillRound(context, step, number, atFault, controller, victim, rules);

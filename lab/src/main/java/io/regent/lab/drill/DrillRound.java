@@ -12,8 +12,8 @@ import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.observe.ConnectionWatch;
-import io.regent.lab.drill.report.Moment;
 import io.regent.lab.drill.report.RoundResult;
+import io.regent.lab.drill.report.TimelineEvent;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import java.io.IOException;
@@ -316,7 +316,7 @@ final class DrillRound implements Scene {
     }
 
     private void show() {
-        List<Moment> added = timeline.since(shown);
+        List<TimelineEvent> added = timeline.since(shown);
         shown += added.size();
         added.forEach(context.view()::moment);
     }

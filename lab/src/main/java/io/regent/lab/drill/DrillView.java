@@ -3,7 +3,7 @@ package io.regent.lab.drill;
 import io.regent.cli.common.Home;
 import io.regent.lab.drill.load.WriteLedger;
 import io.regent.lab.drill.report.DrillResult;
-import io.regent.lab.drill.report.Moment;
+import io.regent.lab.drill.report.TimelineEvent;
 import java.io.PrintWriter;
 
 /**
@@ -24,7 +24,7 @@ interface DrillView extends AutoCloseable {
     void round(String title);
 
     /** Prints an event of the timeline. */
-    void moment(Moment moment);
+    void moment(TimelineEvent moment);
 
     /** Sets the load whose status is shown; null for none. */
     void load(LoadStatus status);

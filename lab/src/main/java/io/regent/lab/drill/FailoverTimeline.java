@@ -1,7 +1,7 @@
 package io.regent.lab.drill;
 
 import io.regent.lab.drill.fault.Stage;
-import io.regent.lab.drill.report.Moment;
+import io.regent.lab.drill.report.TimelineEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.OptionalInt;
  */
 final class FailoverTimeline {
     private final long killedNanos;
-    private final List<Moment> moments = new ArrayList<>();
+    private final List<TimelineEvent> moments = new ArrayList<>();
 
     /** @param killedNanos the time of the kill on {@link System#nanoTime()} */
     FailoverTimeline(long killedNanos) {
@@ -27,12 +27,12 @@ final class FailoverTimeline {
     }
 
     synchronized void mark(Stage stage, long atNanos, String text) {
-        moments.add(new Moment(stage, atNanos - killedNanos, text));
+        moments.add(new TimelineEvent(stage, atNanos - killedNanos, text));
     }
 
     /** Adds an event by which a broker fails, returns or is elected. */
     synchronized void mark(Stage stage, long atNanos, int broker, String text) {
-        moments.add(new Moment(stage, atNanos - killedNanos, text, OptionalInt.of(broker)));
+        moments.add(new TimelineEvent(stage, atNanos - killedNanos, text, OptionalInt.of(broker)));
     }
 
     /** Adds an event, unless this stage was reached before. Returns whether it was added. */
@@ -44,10 +44,10 @@ final class FailoverTimeline {
         return true;
     }
 
-    synchronized Optional<Moment> first(Stage stage) {
+    synchronized Optional<TimelineEvent> first(Stage stage) {
         return moments.stream()
                 .filter(moment -> moment.stage() == stage)
-                .min(Comparator.comparingLong(Moment::afterNanos));
+                .min(Comparator.comparingLong(TimelineEvent::afterNanos));
     }
 
     boolean reached(Stage stage) {
@@ -55,14 +55,14 @@ final class FailoverTimeline {
     }
 
     /** The events added after the first {@code alreadySeen} ones, in the order of time. */
-    synchronized List<Moment> since(int alreadySeen) {
+    synchronized List<TimelineEvent> since(int alreadySeen) {
         return moments.subList(alreadySeen, moments.size()).stream()
-                .sorted(Comparator.comparingLong(Moment::afterNanos))
+                .sorted(Comparator.comparingLong(TimelineEvent::afterNanos))
                 .toList();
     }
 
     /** All events, in the order of time. */
-    List<Moment> all() {
+    List<TimelineEvent> all() {
         return since(0);
     }
 }

@@ -1,7 +1,7 @@
 package io.regent.lab.drill;
 
 import io.regent.lab.drill.report.DrillResult;
-import io.regent.lab.drill.report.Moment;
+import io.regent.lab.drill.report.TimelineEvent;
 import java.util.function.Consumer;
 
 /** Passes on the heading of each round and shows nothing, for a command that reports progress and results itself. */
@@ -15,7 +15,7 @@ record HeadingsView(Consumer<String> headings) implements DrillView {
     public void println(String line) {}
 
     @Override
-    public void moment(Moment moment) {}
+    public void moment(TimelineEvent moment) {}
 
     @Override
     public void load(LoadStatus status) {}

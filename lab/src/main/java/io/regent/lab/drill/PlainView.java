@@ -3,7 +3,7 @@ package io.regent.lab.drill;
 import io.regent.lab.drill.report.DrillReport;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.DrillText;
-import io.regent.lab.drill.report.Moment;
+import io.regent.lab.drill.report.TimelineEvent;
 import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 
@@ -32,7 +32,7 @@ final class PlainView implements DrillView {
     }
 
     @Override
-    public void moment(Moment moment) {
+    public void moment(TimelineEvent moment) {
         println(DrillText.moment(moment));
     }
 

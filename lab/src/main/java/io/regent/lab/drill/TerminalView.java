@@ -5,7 +5,7 @@ import io.regent.lab.drill.load.PartitionLedger;
 import io.regent.lab.drill.report.DrillReport;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.DrillText;
-import io.regent.lab.drill.report.Moment;
+import io.regent.lab.drill.report.TimelineEvent;
 import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class TerminalView implements DrillView {
     }
 
     @Override
-    public void moment(Moment moment) {
+    public void moment(TimelineEvent moment) {
         println(colour(moment.stage()) + DrillText.moment(moment) + RESET);
     }
 

@@ -3,8 +3,8 @@ package io.regent.lab.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.lab.drill.fault.Stage;
-import io.regent.lab.drill.report.Moment;
 import io.regent.lab.drill.report.SampleDrills;
+import io.regent.lab.drill.report.TimelineEvent;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class PlainViewTest {
         try (DrillView view = new PlainView(new PrintWriter(out))) {
             view.println("Drill");
             view.round("Kill 1 of 1");
-            view.moment(new Moment(Stage.KILLED, 0, "broker 2"));
+            view.moment(new TimelineEvent(Stage.KILLED, 0, "broker 2"));
             view.tick();
             view.finished(SampleDrills.drill("Regent", 0, SampleDrills.kill(160, 2)));
         }

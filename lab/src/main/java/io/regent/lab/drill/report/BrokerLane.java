@@ -16,7 +16,7 @@ final class BrokerLane {
         List<Bar> bars = new ArrayList<>();
         Colour state = round.controllerBefore().brokerId() == broker ? Colour.CONTROLLER : Colour.SERVES;
         double sinceMs = Double.NEGATIVE_INFINITY;
-        for (Moment moment : round.moments()) {
+        for (TimelineEvent moment : round.moments()) {
             Colour next = moment.broker().equals(OptionalInt.of(broker))
                     ? afterOwn(moment.stage(), state)
                     : afterOther(moment.stage(), state);

@@ -14,7 +14,7 @@ public final class DrillText {
 
     private DrillText() {}
 
-    public static String moment(Moment moment) {
+    public static String moment(TimelineEvent moment) {
         return String.format(
                 Locale.ROOT,
                 "%9d ms  %-14s %s",

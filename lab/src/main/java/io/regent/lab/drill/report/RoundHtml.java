@@ -53,7 +53,7 @@ public final class RoundHtml {
 
     /** The stages, and a lane for each broker and each partition, until all partitions accept writes again. */
     static List<Html> failover(RoundResult round) {
-        List<Moment> stages = round.moments().stream()
+        List<TimelineEvent> stages = round.moments().stream()
                 .filter(moment -> FAILOVER.contains(moment.stage()))
                 .toList();
         LaneChart chart = chart(round, stages);
@@ -114,12 +114,12 @@ public final class RoundHtml {
     }
 
     /** A chart that has room for these moments, and for the longest gap. */
-    private static LaneChart chart(RoundResult round, List<Moment> moments) {
+    private static LaneChart chart(RoundResult round, List<TimelineEvent> moments) {
         long gapEndNanos = gaps(round)
                 .max(Comparator.comparingLong(Gap::nanos))
                 .map(Gap::toNanos)
                 .orElse(0L);
-        long endNanos = moments.stream().mapToLong(Moment::afterNanos).reduce(gapEndNanos, Math::max);
+        long endNanos = moments.stream().mapToLong(TimelineEvent::afterNanos).reduce(gapEndNanos, Math::max);
         // If the cluster did not recover, nothing is known after the last gap.
         double factor = round.recovered() ? AXIS_FACTOR : 1;
         return new LaneChart(Math.max(SHORTEST_AXIS_MS, factor * Numbers.toMs(endNanos)));

@@ -35,7 +35,7 @@ public record RoundResult(
         BrokerAddress victim,
         ActiveController controllerBefore,
         List<Integer> interrupted,
-        List<Moment> moments,
+        List<TimelineEvent> moments,
         List<List<Gap>> gaps,
         boolean recovered) {
     /** For each partition, the longest time between two acknowledged writes. */
@@ -65,7 +65,7 @@ public record RoundResult(
     public Optional<Long> first(Stage stage) {
         return moments.stream()
                 .filter(moment -> moment.stage() == stage)
-                .map(Moment::afterNanos)
+                .map(TimelineEvent::afterNanos)
                 .min(Comparator.naturalOrder());
     }
 
@@ -88,7 +88,7 @@ public record RoundResult(
                         longestGapsNanos().stream().map(Numbers::toMs).toList())
                 .with("gaps", allGaps)
                 .with("recovered", recovered)
-                .with("timeline", moments.stream().map(Moment::fields).toList());
+                .with("timeline", moments.stream().map(TimelineEvent::fields).toList());
     }
 
     private static Fields fields(int partition, Gap gap) {

@@ -27,8 +27,8 @@ class BrokerLaneTest {
     void aControllerThatLosesOnlyItsZnodeServesOnAndMayBeElectedAgain() {
         RoundResult round = SampleDrills.round(
                 List.of(),
-                new Moment(Stage.FAULT, 0, ""),
-                new Moment(Stage.CONTROLLER_GONE, SampleDrills.MS, ""),
+                new TimelineEvent(Stage.FAULT, 0, ""),
+                new TimelineEvent(Stage.CONTROLLER_GONE, SampleDrills.MS, ""),
                 moment(Stage.ELECTED, 9, 2),
                 moment(Stage.REJOINED, 20, 2));
 

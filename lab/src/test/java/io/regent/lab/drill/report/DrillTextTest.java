@@ -41,7 +41,7 @@ class DrillTextTest {
                 new BrokerAddress(2, "127.0.0.1", 9093),
                 new ActiveController(2, 1),
                 List.of(1),
-                List.of(new Moment(Stage.KILLED, 0, "broker 2")),
+                List.of(new TimelineEvent(Stage.KILLED, 0, "broker 2")),
                 SampleDrills.gaps(10, gapMs),
                 recovered);
     }

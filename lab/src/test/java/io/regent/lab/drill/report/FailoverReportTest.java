@@ -34,14 +34,14 @@ class FailoverReportTest {
     }
 
     private static RoundResult round(long gapMs, boolean elected) {
-        List<Moment> moments = new ArrayList<>(List.of(
-                new Moment(Stage.KILLED, 0, ""),
-                new Moment(Stage.LEADERS_MOVED, (gapMs - 10) * MS, ""),
-                new Moment(Stage.RECOVERED, gapMs * MS, ""),
-                new Moment(Stage.RESTARTED, (gapMs + 500) * MS, ""),
-                new Moment(Stage.REJOINED, (gapMs + 2_500) * MS, "")));
+        List<TimelineEvent> moments = new ArrayList<>(List.of(
+                new TimelineEvent(Stage.KILLED, 0, ""),
+                new TimelineEvent(Stage.LEADERS_MOVED, (gapMs - 10) * MS, ""),
+                new TimelineEvent(Stage.RECOVERED, gapMs * MS, ""),
+                new TimelineEvent(Stage.RESTARTED, (gapMs + 500) * MS, ""),
+                new TimelineEvent(Stage.REJOINED, (gapMs + 2_500) * MS, "")));
         if (elected) {
-            moments.add(new Moment(Stage.ELECTED, gapMs / 2 * MS, ""));
+            moments.add(new TimelineEvent(Stage.ELECTED, gapMs / 2 * MS, ""));
         }
         return new RoundResult(
                 "kill",

@@ -21,7 +21,9 @@ class JudgementTest {
                 new BrokerAddress(1, "127.0.0.1", 9092),
                 ActiveController.NONE,
                 List.of(),
-                List.of(seen).stream().map(stage -> new Moment(stage, 0, "")).toList(),
+                List.of(seen).stream()
+                        .map(stage -> new TimelineEvent(stage, 0, ""))
+                        .toList(),
                 SampleDrills.gaps(waitedMs),
                 true);
     }

@@ -27,8 +27,8 @@ public final class SampleDrills {
                 .toList();
     }
 
-    static Moment moment(Stage stage, long ms, int broker) {
-        return new Moment(stage, ms * MS, "broker " + broker, OptionalInt.of(broker));
+    static TimelineEvent moment(Stage stage, long ms, int broker) {
+        return new TimelineEvent(stage, ms * MS, "broker " + broker, OptionalInt.of(broker));
     }
 
     /** Broker 2 is killed, broker 3 is elected after half of the wait, and partition 0 waits longest. */
@@ -38,16 +38,16 @@ public final class SampleDrills {
                         .map(partition -> waitMs - partition)
                         .toArray()),
                 moment(Stage.KILLED, 0, 2),
-                new Moment(Stage.NOTICED, MS, "a client"),
-                new Moment(Stage.CONTROLLER_GONE, waitMs / 2 * MS, "gone"),
+                new TimelineEvent(Stage.NOTICED, MS, "a client"),
+                new TimelineEvent(Stage.CONTROLLER_GONE, waitMs / 2 * MS, "gone"),
                 moment(Stage.ELECTED, waitMs / 2, 3),
-                new Moment(Stage.RECOVERED, waitMs * MS, "all take writes"),
+                new TimelineEvent(Stage.RECOVERED, waitMs * MS, "all take writes"),
                 moment(Stage.RESTARTED, waitMs + 500, 2),
                 moment(Stage.REJOINED, waitMs + 3_000, 2));
     }
 
     /** Of three brokers, of which the second is the controller. */
-    static RoundResult round(List<List<Gap>> gaps, Moment... moments) {
+    static RoundResult round(List<List<Gap>> gaps, TimelineEvent... moments) {
         return new RoundResult(
                 "kill",
                 "Kill 1 of 1: kill -9 broker 2, the controller in epoch 1",

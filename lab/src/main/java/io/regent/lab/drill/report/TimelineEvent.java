@@ -13,8 +13,8 @@ import java.util.OptionalInt;
  * @param text details for display
  * @param broker the broker that fails, returns or is elected in this event
  */
-public record Moment(Stage stage, long afterNanos, String text, OptionalInt broker) {
-    public Moment(Stage stage, long afterNanos, String text) {
+public record TimelineEvent(Stage stage, long afterNanos, String text, OptionalInt broker) {
+    public TimelineEvent(Stage stage, long afterNanos, String text) {
         this(stage, afterNanos, text, OptionalInt.empty());
     }
 

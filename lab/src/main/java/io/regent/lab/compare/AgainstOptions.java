@@ -37,7 +37,7 @@ final class AgainstOptions {
     private String zooKeeper;
 
     /**
-     * The trial of the user's cluster, with those of the scenarios that can be done to it; empty without such a cluster.
+     * The trial of the user's cluster, with the scenarios that it supports; empty without such a cluster.
      *
      * @throws CommandFailure when the options conflict, or the cluster does not respond or is unsuitable
      */
@@ -60,7 +60,7 @@ final class AgainstOptions {
         return Optional.of(new SystemTrial("Your cluster", election(metadata), () -> cluster, scenarios, rounds));
     }
 
-    /** The scenarios that a command can cause which kills brokers. */
+    /** The scenarios that need nothing but a kill command. */
     static List<Scenario> kills(List<Scenario> wanted, StoredMetadata metadata) {
         if (metadata.brokers().size() < SystemTrial.BROKERS) {
             throw new CommandFailure("--kill-command needs a cluster of " + SystemTrial.BROKERS

@@ -29,7 +29,7 @@ final class SystemTrial {
 
     private static final ClusterShape SHAPE = new ClusterShape(BROKERS, 1, 1, false, false, Map.of(), false);
 
-    // The defaults of a drill, so that its figures can be held against these.
+    // The defaults of a drill, so that its figures can be compared with these.
     private static final int PARTITIONS = 12;
     private static final long RECOVERY_TIMEOUT_MS = 120_000;
 

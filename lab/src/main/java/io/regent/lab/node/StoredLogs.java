@@ -34,10 +34,10 @@ public record StoredLogs(Path directory) {
 
     /**
      * Leaves the logs as a power cut can: each loses the second half of the bytes after its recovery point, usually within a batch.
-     * Only the active segment is cut, as a broker flushes a segment when it rolls, which the checkpoint shows only later. Indexes
+     * Only the active segment is truncated, as a broker flushes a segment when it rolls, which the checkpoint shows only later. Indexes
      * and checkpoints stay, and may point beyond the end.
      *
-     * @return the number of bytes that were cut off
+     * @return the number of bytes that were removed
      */
     public long cutUnflushedTails() {
         try {

@@ -19,7 +19,7 @@ public final class PartitionLedger {
     /** Five seconds, which fit on a terminal of 80 columns. */
     static final int BUCKETS = 50;
 
-    /** Of one round: enough for each broker of a small cluster to leave and return. */
+    /** Gaps kept per round: enough for each broker of a small cluster to leave and return. */
     static final int MAX_GAPS = 8;
 
     private final int partition;
@@ -82,7 +82,7 @@ public final class PartitionLedger {
         if (roundGaps.size() == MAX_GAPS && gap.nanos() <= roundGaps.getLast().nanos()) {
             return;
         }
-        // A silence that was noted while it lasted has grown.
+        // A gap that was recorded while still open has grown.
         roundGaps.removeIf(known -> known.fromNanos() == gap.fromNanos() && known.nanos() <= gap.nanos());
         roundGaps.add(gap);
         roundGaps.sort(Comparator.comparingLong(Gap::nanos).reversed());
@@ -112,7 +112,7 @@ public final class PartitionLedger {
         return firstAckAfterKillNanos;
     }
 
-    /** Counts the time since the last acknowledgement as a gap, for partitions that take no more writes. */
+    /** Counts the time since the last acknowledgement as a gap, for partitions that no longer accept writes. */
     synchronized void noteSilenceUntil(long nowNanos) {
         if (started) {
             note(new Gap(lastAckNanos, nowNanos));

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A way from some clients to one server of this machine: a proxy that forwards connections, and can be cut. While it is cut it
+ * A route from some clients to one server on this machine: a proxy that forwards connections, and can be cut. While it is cut it
  * behaves like a network that drops all packets. Connections stay open and silent, new ones are not accepted, and what was sent
  * arrives when the link is restored.
  *
@@ -30,10 +30,10 @@ final class Link implements AutoCloseable {
     /** Connections that the system accepts before this proxy does. */
     private static final int BACKLOG = 8;
 
-    /** The queue takes one more than the backlog. The last one waits in vain. */
+    /** The queue takes one more than the backlog. The last connection attempt times out. */
     private static final int FILLERS = BACKLOG + 2;
 
-    /** How long a cut waits for this proxy to stop accepting, which takes it one turn on a core. */
+    /** How long a cut waits for this proxy to stop accepting, which it does as soon as it is scheduled. */
     private static final long HOLD_TIMEOUT_S = 5;
 
     private static final long SERVER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -64,7 +64,7 @@ final class Link implements AutoCloseable {
         held.drainPermits();
         gate.shut();
         try {
-            // This proxy accepts one more connection. Were that later, it would make room in the queue.
+            // This proxy accepts one more connection. If it did so later, it would free a slot in the queue.
             addFiller();
             ServerSocket socket = listening;
             if (socket != null && !socket.isClosed()) {
@@ -101,7 +101,7 @@ final class Link implements AutoCloseable {
                     listening = socket;
                     serve(socket);
                 } catch (IOException e) {
-                    // Closed, or the port is not free yet: the next turn tells.
+                    // Closed, or the port is not free yet: the next iteration finds out which.
                     LockSupport.parkNanos(SERVER_POLL_NANOS);
                 } catch (InterruptedException e) {
                     return;

@@ -43,7 +43,7 @@ final class NamespaceNetwork implements Network {
 
     private NamespaceNetwork() throws IOException {}
 
-    /** Empty where it cannot be made, or does not work; nothing is left of it then. */
+    /** Empty if the network cannot be created or does not work; nothing is left behind in that case. */
     static Optional<Network> open(Set<Integer> brokerIds) {
         NamespaceNetwork network = null;
         try {

@@ -22,7 +22,7 @@ interface Network extends AutoCloseable {
         return namespaces.orElseGet(() -> new ProxyNetwork(state, controllerPorts));
     }
 
-    /** What it is made of, for people. */
+    /** A description for display. */
     String name();
 
     /** A cluster whose nodes start in this network. */
@@ -35,7 +35,7 @@ interface Network extends AutoCloseable {
         return Map.of();
     }
 
-    /** Drops all that a broker and the rest send each other, or only what it and ZooKeeper do. */
+    /** Drops all traffic to and from a broker, or only its traffic with ZooKeeper. */
     void cut(int broker, boolean fromZooKeeperOnly);
 
     /** Ends all cuts. */

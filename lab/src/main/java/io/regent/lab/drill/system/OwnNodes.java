@@ -16,10 +16,10 @@ public interface OwnNodes {
     /** Pauses a broker's process: its connections stay open, but it does not respond. */
     String pause(BrokerAddress broker);
 
-    /** Lets a halted process go on. */
+    /** Resumes a paused process. */
     String resume(BrokerAddress broker);
 
-    /** Drops all that a broker and the rest of the cluster send each other, or only what it and ZooKeeper do. */
+    /** Drops all traffic to and from a broker, or only its traffic with ZooKeeper. */
     String cutOff(BrokerAddress broker, boolean fromZooKeeperOnly);
 
     /** Ends {@link #cutOff}. */
@@ -31,13 +31,13 @@ public interface OwnNodes {
     /** Whether a broker's process exists. */
     boolean runs(BrokerAddress broker);
 
-    /** Waits for the end of a killed broker, and cuts off unflushed data of its logs as a power cut can. */
+    /** Waits for a killed broker to exit, and truncates unflushed data from its logs as a power cut can. */
     String cutUnflushedTails(BrokerAddress broker);
 
-    /** Waits for the end of a killed broker, and passes on the values in its log of a partition, if it has one. */
+    /** Waits for a killed broker to exit, and passes on the values in its log of a partition, if it has one. */
     void readValues(BrokerAddress broker, TopicPartition partition, Consumer<byte[]> values);
 
-    /** Prepares to end a ZooKeeper session, as ZooKeeper does when it hears nothing of its client for too long. */
+    /** Returns an action that expires a ZooKeeper session, as a session timeout would. */
     Runnable expiryOf(long session);
 
     /** The ZooKeeper servers that {@link #killZooKeeper} takes. */

@@ -8,8 +8,7 @@ import java.util.stream.IntStream;
 
 /**
  * Compares what a {@code read_committed} consumer finds in the accounts with the ledger. A write without a response may be
- * there in full,
- * or not at all.
+ * there in full, or not at all.
  *
  * <p>One thread; no IO.
  */

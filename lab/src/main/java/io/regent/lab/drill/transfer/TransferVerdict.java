@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What became of the transactional load.
+ * The outcome of the transactional load.
  *
  * @param figures one that is not there is 0
  */
@@ -18,7 +18,7 @@ public record TransferVerdict(Map<TransferFigure, Long> figures) {
         return violations().isEmpty();
     }
 
-    /** One line for people. */
+    /** A one-line summary. */
     public String text() {
         return passed()
                 ? "Each order was processed exactly once, the total is unchanged, and no aborted record is visible."

@@ -23,10 +23,10 @@ import org.apache.kafka.common.TopicPartition;
 final class TransferWorker implements Runnable {
     static final int ABORT_EVERY = 5;
 
-    /** With the time below, a small part of the drill's own load. */
+    /** Together with the duration below, this is a small part of the drill's own load. */
     private static final int ORDERS_AT_ONCE = 4;
 
-    /** Long beside the time between two transactions, so that a fault mostly meets open ones. */
+    /** Long compared with the time between transactions, so that a fault usually hits an open one. */
     private static final Duration OPEN = Duration.ofMillis(200);
 
     private static final Duration POLL = Duration.ofMillis(200);
@@ -149,7 +149,7 @@ final class TransferWorker implements Runnable {
         return hasCommitted;
     }
 
-    /** Has it place no more orders, and carry out the rest. */
+    /** Stops placing orders; the worker still processes the remaining ones. */
     void finish() {
         finishing = true;
     }

@@ -16,23 +16,23 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
 
 /**
- * Sends requests to other brokers. Each broker has a {@link SenderThread} with a thread of its own from its first
- * request on, since connecting resolves a host name, which blocks.
+ * Sends requests to other brokers without blocking the caller. Each broker gets its own {@link SenderThread} with its
+ * first request, since connecting resolves a host name, which blocks.
  *
- * <p>Any thread may send. Futures complete on a connection's thread, which must not be blocked. Nothing is sent twice.
+ * <p>Any thread may send. Futures complete on a sender thread, which must not be blocked. Nothing is sent twice.
  */
 public final class AsyncSender implements AutoCloseable {
-    /** For all connections together. */
+    /** For all threads together. */
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final String name;
     private final ListenerName listener;
     private final int timeoutMs;
-    private final Map<Integer, SenderThread> connections = new HashMap<>();
+    private final Map<Integer, SenderThread> threads = new HashMap<>();
     private boolean closed;
 
     /**
-     * @param name of the client in the other brokers' logs, and the start of the threads' names
+     * @param name the client id, and the prefix of the threads' names
      * @param timeoutMs for connecting and for each response
      */
     public AsyncSender(String name, ListenerName listener, int timeoutMs) {
@@ -45,8 +45,8 @@ public final class AsyncSender implements AutoCloseable {
      * Sends a request. Cancelling the returned future withdraws it, by closing the connection if it is in flight.
      *
      * @return the response. It fails with an {@link IOException} when the broker cannot be reached or the connection
-     *     breaks, and with {@link org.apache.kafka.common.errors.UnsupportedVersionException} when the other broker does
-     *     not know the request
+     *     breaks, and with {@link org.apache.kafka.common.errors.UnsupportedVersionException} when the other broker
+     *     does not support the request
      */
     public synchronized CompletableFuture<AbstractResponse> send(
             Node to, AbstractRequest.Builder<? extends AbstractRequest> request) {
@@ -54,8 +54,7 @@ public final class AsyncSender implements AutoCloseable {
             return CompletableFuture.failedFuture(SenderThread.shuttingDown());
         }
         try {
-            return connections
-                    .computeIfAbsent(to.id(), id -> SenderThread.start(name, id, listener, timeoutMs))
+            return threads.computeIfAbsent(to.id(), id -> SenderThread.start(name, id, listener, timeoutMs))
                     .send(to, request);
         } catch (KafkaException e) {
             return CompletableFuture.failedFuture(new IOException("Cannot create a client for " + to, e));
@@ -67,13 +66,13 @@ public final class AsyncSender implements AutoCloseable {
         List<SenderThread> all;
         synchronized (this) {
             closed = true;
-            all = List.copyOf(connections.values());
+            all = List.copyOf(threads.values());
         }
         all.forEach(SenderThread::stop);
         Timer timer = new MonotonicTime(Time.SYSTEM).timer(CLOSE_TIMEOUT_MS);
-        for (SenderThread connection : all) {
+        for (SenderThread thread : all) {
             timer.update();
-            connection.awaitStopped(Duration.ofMillis(timer.remainingMs()));
+            thread.awaitStopped(Duration.ofMillis(timer.remainingMs()));
         }
     }
 }

@@ -15,14 +15,13 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * Sends requests to other brokers one at a time and waits for each answer, in versions that the other broker supports.
+ * Sends requests to other brokers one at a time and waits for each response, in versions that the other broker
+ * supports. It is the only driver of Kafka's {@link NetworkClient}: all other senders are built on it.
  *
  * <p>One thread owns it; any thread may call {@link #wakeup}, so that a wait checks its {@link Interruption}. It keeps
  * one connection per broker and never retries: after a failure the next request connects again.
  */
 public final class BlockingSender implements AutoCloseable {
-    private static final long RECONNECT_AT_ONCE = 0;
-
     /** When to abandon a request, apart from the timeout. */
     @FunctionalInterface
     public interface Interruption {
@@ -37,7 +36,7 @@ public final class BlockingSender implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         AbandonedException(Node node) {
-            super("Gave up waiting for an answer of " + node);
+            super("Stopped waiting for a response from " + node);
         }
     }
 
@@ -48,8 +47,8 @@ public final class BlockingSender implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @param name of the client in the other broker's logs
-     * @param timeoutMs for connecting and for each answer
+     * @param name the client id
+     * @param timeoutMs for one request, including the time to connect
      */
     public BlockingSender(String name, ListenerName listener, int timeoutMs, Time time) {
         this(name, listener, timeoutMs, SocketSettings.within(timeoutMs), time);
@@ -59,14 +58,14 @@ public final class BlockingSender implements AutoCloseable {
         this.time = new MonotonicTime(source);
         this.timeoutMs = timeoutMs;
         this.metrics = new Metrics(time);
-        this.client = NetworkClients.create(name, listener, timeoutMs, RECONNECT_AT_ONCE, sockets, time, metrics);
+        this.client = NetworkClients.create(name, listener, timeoutMs, sockets, time, metrics);
     }
 
     /**
      * Sends and waits.
      *
-     * @return the answer with the version it came in
-     * @throws IOException when the connection is refused or breaks, or no answer comes in time
+     * @return the response, with the version of the request
+     * @throws IOException when the connection is refused or breaks, or the request times out
      * @throws org.apache.kafka.common.errors.UnsupportedVersionException when the other broker does not support the
      *     request
      */
@@ -77,23 +76,17 @@ public final class BlockingSender implements AutoCloseable {
         connect(node, deadlineMs, interruption);
         ClientRequest sent =
                 client.newClientRequest(node.idString(), request, time.milliseconds(), true, timeoutMs, null);
-        try {
-            client.send(sent, time.milliseconds());
-            while (true) {
-                for (ClientResponse response : poll(node, deadlineMs, interruption)) {
-                    if (response.requestHeader().correlationId() == sent.correlationId()) {
-                        return checked(node, response);
-                    }
-                }
-            }
-        } catch (RuntimeException | Error e) {
-            // The connection may still wait for this answer, and would take no further request.
-            client.disconnect(node.idString());
-            throw e;
+        ClientResponse response = exchange(node, sent, deadlineMs, interruption);
+        if (response.versionMismatch() != null) {
+            throw response.versionMismatch();
         }
+        if (response.wasDisconnected() || !response.hasResponse()) {
+            throw new IOException("Connection to " + node + " closed before the response arrived");
+        }
+        return response;
     }
 
-    /** As {@link #send}, giving the body. */
+    /** Like {@link #send}, but returns only the response body. */
     public <T extends AbstractResponse> T call(
             Node node, AbstractRequest.Builder<? extends AbstractRequest> request, Class<T> responseType)
             throws IOException {
@@ -103,40 +96,52 @@ public final class BlockingSender implements AutoCloseable {
     private void connect(Node node, long deadlineMs, Interruption interruption) throws IOException {
         // Detects a connection that broke since the last request.
         client.poll(0, time.milliseconds());
-        if (client.ready(node, time.milliseconds())) {
-            return;
-        }
-        do {
-            poll(node, deadlineMs, interruption);
-            // Checked before the next ready(), which would connect again.
+        long nowMs = time.milliseconds();
+        // Only ready() starts to connect. Calling it again would hide a failure behind a new attempt.
+        boolean ready = client.ready(node, nowMs);
+        while (!ready) {
             if (client.connectionFailed(node)) {
                 throw new IOException("Connection to " + node + " failed");
             }
-        } while (!client.isReady(node, time.milliseconds()));
+            // No network event marks the end of a throttle delay.
+            poll(node, client.pollDelayMs(node, nowMs), deadlineMs, interruption);
+            nowMs = time.milliseconds();
+            ready = client.isReady(node, nowMs);
+        }
     }
 
-    private List<ClientResponse> poll(Node node, long deadlineMs, Interruption interruption) throws IOException {
+    private ClientResponse exchange(Node node, ClientRequest request, long deadlineMs, Interruption interruption)
+            throws IOException {
+        try {
+            client.send(request, time.milliseconds());
+            while (true) {
+                for (ClientResponse response : poll(node, timeoutMs, deadlineMs, interruption)) {
+                    if (response.requestHeader().correlationId() == request.correlationId()) {
+                        return response;
+                    }
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            // The connection may still be waiting for this response, and would accept no further request.
+            client.disconnect(node.idString());
+            throw e;
+        }
+    }
+
+    private List<ClientResponse> poll(Node node, long maxWaitMs, long deadlineMs, Interruption interruption)
+            throws IOException {
         long nowMs = time.milliseconds();
         if (nowMs >= deadlineMs) {
             client.disconnect(node.idString());
-            throw new SocketTimeoutException("No answer of " + node + " within " + timeoutMs + " ms");
+            throw new SocketTimeoutException("No response from " + node + " within " + timeoutMs + " ms");
         }
         long remainingMs = interruption.remainingMs();
         if (remainingMs <= 0) {
-            client.disconnect(node.idString());
+            // Unlike disconnect(), this does not count as a failure, so the next request need not back off.
+            client.close(node.idString());
             throw new AbandonedException(node);
         }
-        return client.poll(Math.min(deadlineMs - nowMs, remainingMs), nowMs);
-    }
-
-    private static ClientResponse checked(Node node, ClientResponse response) throws IOException {
-        if (response.versionMismatch() != null) {
-            throw response.versionMismatch();
-        }
-        if (response.wasDisconnected() || !response.hasResponse()) {
-            throw new IOException("Connection to " + node + " broke before the answer came");
-        }
-        return response;
+        return client.poll(Math.min(maxWaitMs, Math.min(deadlineMs - nowMs, remainingMs)), nowMs);
     }
 
     /** Makes a wait check its interruption now. Does nothing after {@link #close}. */

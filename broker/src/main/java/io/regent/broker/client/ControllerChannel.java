@@ -26,21 +26,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends requests to the active controller, one at a time, on one thread.
  *
- * <p>A request is retried until the active controller has answered or its timeout has passed: after a broken
- * connection, after NOT_CONTROLLER, and at once when the controller changes meanwhile. So it may take effect twice, and
- * only requests for which that is harmless may be sent: AlterPartition and ControlledShutdown are idempotent, a second
- * block of producer ids stays unused, and a second CreateTopics finds that the topic exists.
+ * <p>A request is retried until the active controller responds or the request times out: after a broken connection,
+ * after NOT_CONTROLLER, and at once when the controller changes meanwhile. So it may take effect twice, and only
+ * requests for which that is harmless may be sent: AlterPartition and ControlledShutdown are idempotent, a second block
+ * of producer ids stays unused, and a second CreateTopics finds that the topic exists.
  *
  * <p>Any thread may send; futures complete on the channel's thread, which must not be blocked.
  */
 public final class ControllerChannel implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerChannel.class);
 
-    /** Waiting requests; a broker sends its controller few at a time. */
+    /** Far more than the few requests that a broker sends its controller at a time. */
     private static final int MAX_QUEUED = 1_000;
 
-    private static final ExponentialBackoff PAUSES = new ExponentialBackoff(5, 2, 100, 0);
-    private static final long CLOSE_PATIENCE_MS = 5_000;
+    private static final ExponentialBackoff RETRY_BACKOFF = new ExponentialBackoff(5, 2, 100, 0);
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final Supplier<Optional<Node>> controller;
     private final Time time;
@@ -60,8 +60,8 @@ public final class ControllerChannel implements AutoCloseable {
 
     /**
      * @param name of the channel, in thread names and in the controller's logs
-     * @param controller the controller's current address; called before each try, so it must be quick
-     * @param timeoutMs for one try (controller.socket.timeout.ms)
+     * @param controller the controller's current address; called before each attempt, so it must be quick
+     * @param timeoutMs for one attempt (controller.socket.timeout.ms)
      */
     public ControllerChannel(
             String name, ListenerName listener, Supplier<Optional<Node>> controller, int timeoutMs, Time time) {
@@ -80,9 +80,9 @@ public final class ControllerChannel implements AutoCloseable {
     /**
      * Sends a request to the controller.
      *
-     * @param timeoutMs how long to try in all
-     * @return the answer of a controller; fails with {@link TimeoutException} when none answered in time, and with
-     *     {@link org.apache.kafka.common.errors.UnsupportedVersionException} when it does not know the request
+     * @param timeoutMs the total time for all attempts
+     * @return the controller's response; fails with {@link TimeoutException} when no controller responded in time, and
+     *     with {@link org.apache.kafka.common.errors.UnsupportedVersionException} when it does not support the request
      */
     public CompletableFuture<ClientResponse> send(
             AbstractRequest.Builder<? extends AbstractRequest> request, long timeoutMs) {
@@ -91,7 +91,7 @@ public final class ControllerChannel implements AutoCloseable {
         long deadlineMs = timeoutMs > Long.MAX_VALUE - nowMs ? Long.MAX_VALUE : nowMs + timeoutMs;
         if (closed || !queue.offer(new PendingRequest(request, deadlineMs, result))) {
             result.completeExceptionally(new BrokerNotAvailableException(
-                    closed ? "The broker shuts down" : "Too many requests wait for the controller"));
+                    closed ? "This broker is shutting down" : "Too many requests are queued for the controller"));
         }
         return result;
     }
@@ -114,7 +114,7 @@ public final class ControllerChannel implements AutoCloseable {
         }
     }
 
-    /** Whatever goes wrong with a request, the next one is sent: without this thread no ISR would ever change again. */
+    /** Survives any failure of a request: without this thread no ISR would ever change again. */
     private void serveNext() {
         CompletableFuture<ClientResponse> result = END.result;
         try {
@@ -122,7 +122,7 @@ public final class ControllerChannel implements AutoCloseable {
             result = pending.result;
             serve(pending);
         } catch (Throwable e) {
-            LOG.error("A request to the controller failed", e);
+            LOG.error("A request to the controller failed unexpectedly", e);
             result.completeExceptionally(e);
         }
     }
@@ -134,25 +134,24 @@ public final class ControllerChannel implements AutoCloseable {
             if (target.isPresent() && attempt(pending, target.get())) {
                 return;
             }
-            failures++;
-            wakeUp.await(PAUSES.backoff(failures - 1));
+            wakeUp.await(RETRY_BACKOFF.backoff(failures++));
         }
-        pending.result.completeExceptionally(new TimeoutException("No controller answered " + pending.request.apiKey()
-                + (closed ? " before the broker shut down" : " in time")));
+        pending.result.completeExceptionally(new TimeoutException("No controller responded to "
+                + pending.request.apiKey() + (closed ? " before the broker shut down" : " in time")));
     }
 
-    /** @return whether the request is settled */
+    /** @return whether the request is complete */
     private boolean attempt(PendingRequest pending, Node target) {
         try {
             ClientResponse response = sender.send(target, pending.request, () -> remainingMs(pending, target));
             if (response.responseBody().errorCounts().containsKey(Errors.NOT_CONTROLLER)) {
-                LOG.debug("{} is not the controller; {} tries again", target, pending.request.apiKey());
+                LOG.debug("{} is not the controller; retrying {}", target, pending.request.apiKey());
                 return false;
             }
             pending.result.complete(response);
             return true;
         } catch (IOException e) {
-            LOG.debug("{} did not reach controller {}; trying again", pending.request.apiKey(), target, e);
+            LOG.debug("Failed to send {} to controller {}; retrying", pending.request.apiKey(), target, e);
             return false;
         } catch (ApiException e) {
             pending.result.completeExceptionally(e);
@@ -168,7 +167,7 @@ public final class ControllerChannel implements AutoCloseable {
     private void failAll() {
         PendingRequest pending;
         while ((pending = queue.poll()) != null) {
-            pending.result.completeExceptionally(new BrokerNotAvailableException("The broker shuts down"));
+            pending.result.completeExceptionally(new BrokerNotAvailableException("This broker is shutting down"));
         }
     }
 
@@ -178,6 +177,6 @@ public final class ControllerChannel implements AutoCloseable {
         controllerChanged();
         // Ends a wait for the next request. If the queue is full, there is no such wait.
         queue.offer(END);
-        thread.join(CLOSE_PATIENCE_MS);
+        thread.join(CLOSE_TIMEOUT_MS);
     }
 }

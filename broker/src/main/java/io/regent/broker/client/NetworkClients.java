@@ -14,33 +14,16 @@ import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
-/** Creates Kafka's network client for connections to other brokers. */
-public final class NetworkClients {
+/** Creates the network client of every connection from this broker to another one. Only {@link BlockingSender} uses it. */
+final class NetworkClients {
     private static final int CONNECTIONS_NEVER_IDLE = -1;
     private static final int ONE_IN_FLIGHT = 1;
 
     private NetworkClients() {}
 
-    /**
-     * A client with one request in flight to each broker.
-     *
-     * @param name of the client in the other brokers' logs
-     * @param timeoutMs for connecting and for each answer
-     * @param reconnectBackoffMs before another try to connect
-     */
-    public static NetworkClient create(
-            String name, ListenerName listener, int timeoutMs, long reconnectBackoffMs, Time time, Metrics metrics) {
-        return create(name, listener, timeoutMs, reconnectBackoffMs, SocketSettings.within(timeoutMs), time, metrics);
-    }
-
+    /** A client with one request in flight to each broker. {@code name} is its client id. */
     static NetworkClient create(
-            String name,
-            ListenerName listener,
-            int timeoutMs,
-            long reconnectBackoffMs,
-            SocketSettings sockets,
-            Time time,
-            Metrics metrics) {
+            String name, ListenerName listener, int timeoutMs, SocketSettings sockets, Time time, Metrics metrics) {
         LogContext logContext = new LogContext("[" + name + "] ");
         PlaintextChannelBuilder channels = new PlaintextChannelBuilder(listener);
         channels.configure(Map.of());
@@ -59,8 +42,8 @@ public final class NetworkClients {
                 new ManualMetadataUpdater(),
                 name,
                 ONE_IN_FLIGHT,
-                reconnectBackoffMs,
-                reconnectBackoffMs,
+                sockets.reconnectBackoffMs(),
+                sockets.reconnectBackoffMs(),
                 Selectable.USE_DEFAULT_BUFFER_SIZE,
                 sockets.receiveBufferBytes(),
                 timeoutMs,

@@ -6,16 +6,23 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 
 /**
- * How connections to other brokers are made. Immutable.
+ * Settings for connections to other brokers. Immutable.
  *
- * @param receiveBufferBytes -1 leaves it to the system
+ * @param receiveBufferBytes -1 for the operating system's default
  * @param setupTimeoutMs for the first attempt to connect; it doubles with each failure, up to {@code setupTimeoutMaxMs}
+ * @param reconnectBackoffMs how long after a connection failure requests to that broker fail without a new attempt
  */
-public record SocketSettings(int receiveBufferBytes, long setupTimeoutMs, long setupTimeoutMaxMs) {
+public record SocketSettings(
+        int receiveBufferBytes, long setupTimeoutMs, long setupTimeoutMaxMs, long reconnectBackoffMs) {
+    private static final long NO_BACKOFF = 0;
 
-    /** With the system's buffer and one timeout. */
+    /** The default buffer, a constant setup timeout and no reconnect back-off. */
     public static SocketSettings within(long timeoutMs) {
-        return new SocketSettings(Selectable.USE_DEFAULT_BUFFER_SIZE, timeoutMs, timeoutMs);
+        return within(timeoutMs, NO_BACKOFF);
+    }
+
+    static SocketSettings within(long timeoutMs, long reconnectBackoffMs) {
+        return new SocketSettings(Selectable.USE_DEFAULT_BUFFER_SIZE, timeoutMs, timeoutMs, reconnectBackoffMs);
     }
 
     /** The buffer is fixed only if it is configured: the system lets it grow far beyond Kafka's default of 64 KB. */
@@ -25,10 +32,11 @@ public record SocketSettings(int receiveBufferBytes, long setupTimeoutMs, long s
         return new SocketSettings(
                 fixed ? config.getInt(buffer) : Selectable.USE_DEFAULT_BUFFER_SIZE,
                 timeoutMs(config, ServerConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG),
-                timeoutMs(config, ServerConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG));
+                timeoutMs(config, ServerConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG),
+                NO_BACKOFF);
     }
 
-    /** No connection could be made in no time, so the timeout of requests counts then. */
+    /** A setup timeout of 0 would fail every connection, so the request timeout applies instead. */
     private static long timeoutMs(AbstractConfig config, String key) {
         long timeoutMs = config.getLong(key);
         return timeoutMs > 0 ? timeoutMs : config.getInt(ReplicationConfigs.REPLICA_SOCKET_TIMEOUT_MS_CONFIG);

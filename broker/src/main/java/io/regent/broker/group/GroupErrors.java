@@ -17,7 +17,10 @@ final class GroupErrors {
     static Errors of(String operation, Throwable failure) {
         Errors error = Errors.forException(failure);
         if (error == Errors.UNKNOWN_SERVER_ERROR) {
-            LOG.error("{} failed unexpectedly", operation, failure);
+            LOG.error(
+                    "The group coordinator failed unexpectedly in {}; responding with UNKNOWN_SERVER_ERROR",
+                    operation,
+                    failure);
         }
         return ofLog(error);
     }
@@ -28,19 +31,19 @@ final class GroupErrors {
             case GROUP_ID_NOT_FOUND -> Errors.ILLEGAL_GENERATION;
             case REQUEST_TIMED_OUT -> Errors.REQUEST_TIMED_OUT;
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_FETCH_SIZE -> Errors.INVALID_COMMIT_OFFSET_SIZE;
-            default -> of("An offset commit", failure);
+            default -> of("OffsetCommit", failure);
         };
     }
 
     /** The error of a sync. Consumers treat COORDINATOR_LOAD_IN_PROGRESS as fatal here, so they are made to join again. */
     static Errors ofSync(Throwable failure) {
-        Errors error = of("A sync", failure);
+        Errors error = of("SyncGroup", failure);
         return error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.REBALANCE_IN_PROGRESS : error;
     }
 
     /** The error of a marker: to transaction coordinators, this is one partition among others. */
     static Errors ofMarker(Throwable failure) {
-        Errors error = of("The end of a transaction", failure);
+        Errors error = of("WriteTxnMarkers", failure);
         return switch (error) {
             case COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR ->
                 Errors.NOT_LEADER_OR_FOLLOWER;
@@ -53,7 +56,7 @@ final class GroupErrors {
         return switch (Errors.forException(failure)) {
             case REQUEST_TIMED_OUT -> Errors.REBALANCE_IN_PROGRESS;
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_FETCH_SIZE -> Errors.UNKNOWN_SERVER_ERROR;
-            default -> of("Storing a group", failure);
+            default -> of("a write of group metadata", failure);
         };
     }
 

@@ -35,7 +35,7 @@ final class GroupLog {
     private final Compression compression;
     private final CoordinatorRecordSerde serde = new CoordinatorRecordSerde();
 
-    /** @param electedInEpoch as of {@link OffsetsTopic#append} */
+    /** @param electedInEpoch see {@link OffsetsTopic#append} */
     GroupLog(TopicPartition partition, int electedInEpoch, OffsetsTopic partitions, Compression compression) {
         this.partition = partition;
         this.electedInEpoch = electedInEpoch;

@@ -13,7 +13,7 @@ import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetricsShard;
 
 /**
- * Kafka's metrics of groups, with right counts after a load: by themselves they count each group in the state of its first
+ * Kafka's group metrics, corrected after a load, which would otherwise count each group in the state of its first
  * record. The events of a partition call it for that partition.
  */
 final class GroupMetrics extends GroupCoordinatorMetrics {

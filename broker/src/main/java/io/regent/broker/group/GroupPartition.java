@@ -7,14 +7,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -38,7 +36,6 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorRuntime.CoordinatorState;
@@ -84,6 +81,7 @@ final class GroupPartition {
 
     private final TopicPartition id;
     private final Environment environment;
+    private final GroupEvents events;
     private final GroupLog log;
     private final GroupTimers timers;
     private final SnapshotRegistry snapshots;
@@ -105,6 +103,7 @@ final class GroupPartition {
     GroupPartition(TopicPartition id, int electedInEpoch, Environment environment) {
         this.id = id;
         this.environment = environment;
+        this.events = new GroupEvents(id, environment.events());
         this.log = new GroupLog(
                 id,
                 electedInEpoch,
@@ -155,7 +154,7 @@ final class GroupPartition {
 
     /** Called when all groups are loaded; requests are served from now on. */
     void loaded() {
-        submit(() -> {
+        events.submit(() -> {
             if (!resigned) {
                 environment.partitions().addListener(id, highWatermarkListener);
                 changeState(CoordinatorState.ACTIVE);
@@ -171,7 +170,7 @@ final class GroupPartition {
     }
 
     void loadFailed() {
-        submit(() -> {
+        events.submit(() -> {
             if (!resigned) {
                 changeState(CoordinatorState.FAILED);
             }
@@ -184,12 +183,12 @@ final class GroupPartition {
      */
     void resign() {
         resigned = true;
-        submit(this::unload);
+        events.submit(this::unload);
     }
 
     /** Called after a failed load, before the next one begins. The events of both run in one sequence. */
     void resignInFavorOf(GroupPartition next) {
-        submit(() -> next.deletedDuringLoad.addAll(deletedDuringLoad));
+        events.submit(() -> next.deletedDuringLoad.addAll(deletedDuringLoad));
         resign();
     }
 
@@ -216,7 +215,7 @@ final class GroupPartition {
 
     /** Reads the current state of the groups. */
     <T> CompletableFuture<T> read(Function<GroupCoordinatorShard, T> query) {
-        return request(answer -> answer.complete(query.apply(groups)));
+        return request(future -> future.complete(query.apply(groups)));
     }
 
     /**
@@ -224,7 +223,7 @@ final class GroupPartition {
      * itself does.
      */
     <T> CompletableFuture<T> change(Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
-        return request(answer -> answer.complete(apply(change.apply(groups))));
+        return request(future -> future.complete(apply(change.apply(groups))));
     }
 
     /** Commits offsets. They take effect, and the future completes, when the ISR has them. */
@@ -256,12 +255,12 @@ final class GroupPartition {
             ProducerIdAndEpoch producer, int coordinatorEpoch, TransactionResult result) {
         ControlRecordType type =
                 result == TransactionResult.COMMIT ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
-        return request(answer -> {
+        return request(future -> {
             unreplicated.requireRoom();
             long offset = log.appendMarker(
                     producer, new EndTransactionMarker(type, coordinatorEpoch), environment.requiredAcks());
-            unreplicated.add(offset + 1, () -> replayMarker(producer, result), answer);
-            awaitReplication(answer);
+            unreplicated.add(offset + 1, () -> replayMarker(producer, result), future);
+            awaitReplication(future);
         });
     }
 
@@ -274,14 +273,14 @@ final class GroupPartition {
             Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit,
             ProducerIdAndEpoch producer,
             ToLongFunction<List<CoordinatorRecord>> append) {
-        return request(answer -> {
+        return request(future -> {
             CoordinatorResult<T, CoordinatorRecord> result = commit.apply(groups);
             CompletableFuture<Void> replicated = new CompletableFuture<>();
             var unused = replicated.whenComplete((done, failure) -> {
                 if (failure == null) {
-                    answer.complete(result.response());
+                    future.complete(result.response());
                 } else {
-                    answer.completeExceptionally(failure);
+                    future.completeExceptionally(failure);
                 }
             });
             if (result.records().isEmpty()) {
@@ -336,7 +335,7 @@ final class GroupPartition {
     /** Removes the offsets of deleted partitions, including commits that are not replicated yet. */
     void partitionsDeleted(List<TopicPartition> deleted) {
         Set<TopicPartition> gone = new HashSet<>(deleted);
-        submit(() -> {
+        events.submit(() -> {
             if (state == CoordinatorState.LOADING || state == CoordinatorState.FAILED) {
                 deletedDuringLoad.addAll(gone);
             } else if (isActive()) {
@@ -358,16 +357,16 @@ final class GroupPartition {
     /** Deletes offsets, including commits that are not replicated yet. */
     CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             RequestContext context, OffsetDeleteRequestData deletion) {
-        return request(answer -> {
+        return request(future -> {
             OffsetDeleteResponseData response = apply(deletions.ofOffsets(context, deletion));
             delete(deletions.ofUnused(deletion.groupId()));
-            answer.complete(response);
+            future.complete(response);
         });
     }
 
     /** Deletes a group without members and its offsets, including commits that are not replicated yet. */
     CompletableFuture<DeletableGroupResult> deleteGroup(RequestContext context, String group) {
-        return request(answer -> answer.complete(apply(deletions.ofGroup(context, group))));
+        return request(future -> future.complete(apply(deletions.ofGroup(context, group))));
     }
 
     private <T> T apply(CoordinatorResult<T, CoordinatorRecord> result) {
@@ -429,7 +428,7 @@ final class GroupPartition {
             unreplicated.add(firstOffset + groupStates.size(), replicated);
             awaitReplication(replicated);
         } catch (RuntimeException refused) {
-            LOG.warn("Could not store groups in {}: {}", id, refused.toString());
+            LOG.warn("Failed to write group metadata to {}: {}", id, refused.toString());
             replicated.completeExceptionally(refused);
         }
     }
@@ -449,8 +448,8 @@ final class GroupPartition {
         TimerTask timeout = new TimerTask(environment.config().offsetCommitTimeoutMs()) {
             @Override
             public void run() {
-                submit(() -> replicated.completeExceptionally(new TimeoutException(
-                        "The followers of " + id + " did not take a write of its groups in time")));
+                events.submit(() -> replicated.completeExceptionally(new TimeoutException(
+                        "A write to " + id + " was not replicated within offsets.commit.timeout.ms")));
             }
         };
         environment.timer().add(timeout);
@@ -460,7 +459,7 @@ final class GroupPartition {
     /** Called by any thread, possibly under a lock of the log. */
     private void onHighWatermarkRaised() {
         if (waitsForReplication && highWatermarkEventQueued.compareAndSet(false, true)) {
-            submit(() -> {
+            events.submit(() -> {
                 highWatermarkEventQueued.set(false);
                 completeCommitted();
             });
@@ -494,7 +493,7 @@ final class GroupPartition {
             groups.replay(offset, producer.producerId, producer.epoch, change);
             openTransactions.replay(producer.producerId, change);
         } catch (RuntimeException e) {
-            LOG.error("Could not take in {} of {}", change, id, e);
+            LOG.error("Failed to replay {} from {}; skipping the record", change, id, e);
         }
     }
 
@@ -503,14 +502,14 @@ final class GroupPartition {
     }
 
     private <T> CompletableFuture<T> request(Consumer<CompletableFuture<T>> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        enqueue(
+        CompletableFuture<T> future = new CompletableFuture<>();
+        events.submit(
                 () -> {
                     requireActive();
-                    work.accept(answer);
+                    work.accept(future);
                 },
-                answer::completeExceptionally);
-        return answer;
+                future::completeExceptionally);
+        return future;
     }
 
     /** False also for events that were queued before the resignation: another broker may have changed the groups. */
@@ -528,44 +527,10 @@ final class GroupPartition {
     }
 
     private void submitIfActive(Runnable work) {
-        submit(() -> {
+        events.submit(() -> {
             if (isActive()) {
                 work.run();
             }
         });
-    }
-
-    private void submit(Runnable work) {
-        enqueue(work, failure -> {
-            if (!(failure instanceof CoordinatorNotAvailableException)) {
-                LOG.error("An event of the groups of {} failed", id, failure);
-            }
-        });
-    }
-
-    private void enqueue(Runnable work, Consumer<Throwable> onFailure) {
-        try {
-            environment.events().enqueueLast(new Event(id, work, onFailure, Time.SYSTEM.milliseconds()));
-        } catch (RejectedExecutionException closed) {
-            onFailure.accept(Errors.COORDINATOR_NOT_AVAILABLE.exception());
-        }
-    }
-
-    private record Event(TopicPartition key, Runnable work, Consumer<Throwable> onFailure, long createdTimeMs)
-            implements CoordinatorEvent {
-        @Override
-        public void run() {
-            try {
-                work.run();
-            } catch (Throwable failure) {
-                onFailure.accept(failure);
-            }
-        }
-
-        /** Called instead of {@link #run} when the event processor is closed. */
-        @Override
-        public void complete(Throwable rejection) {
-            onFailure.accept(Errors.COORDINATOR_NOT_AVAILABLE.exception());
-        }
     }
 }

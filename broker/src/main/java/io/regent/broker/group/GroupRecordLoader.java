@@ -58,7 +58,7 @@ final class GroupRecordLoader {
             read = scan.next();
         }
         if (skipped > 0) {
-            LOG.warn("Skipped {} of {} records in {}: they cannot be read", skipped, records, target.id());
+            LOG.warn("Skipped {} of {} records in {} because they are unreadable", skipped, records, target.id());
         }
         return records;
     }
@@ -67,7 +67,7 @@ final class GroupRecordLoader {
         return partitions
                 .leaderLog(target.id())
                 .orElseThrow(() -> new NotLeaderOrFollowerException(
-                        "group records of " + target.id() + " cannot be loaded: it is not led by this broker"));
+                        "Cannot load the groups of " + target.id() + ": this broker is not its leader"));
     }
 
     private void replay(RecordBatch batch, Record entry) {
@@ -84,7 +84,11 @@ final class GroupRecordLoader {
             skipped++;
         } catch (RuntimeException unreadable) {
             if (skipped++ == 0) {
-                LOG.warn("Cannot take in the record at offset {} of {}", entry.offset(), target.id(), unreadable);
+                LOG.warn(
+                        "Failed to replay the record at offset {} of {}; skipping it",
+                        entry.offset(),
+                        target.id(),
+                        unreadable);
             }
         }
     }

@@ -59,17 +59,17 @@ public final class GroupRequests {
     public CompletableFuture<JoinGroupResponseData> join(RequestContext context, JoinGroupRequestData request) {
         Function<Errors, JoinGroupResponseData> refusal = error ->
                 new JoinGroupResponseData().setMemberId(request.memberId()).setErrorCode(error.code());
-        CompletableFuture<JoinGroupResponseData> answer = new CompletableFuture<>();
+        CompletableFuture<JoinGroupResponseData> responseFuture = new CompletableFuture<>();
         var unused = partitionOfNamed(request.groupId())
                 .thenCompose(partition -> partition.change(groups -> {
                     requireSessionTimeout(request.sessionTimeoutMs());
-                    return groups.classicGroupJoin(context, request, answer);
+                    return groups.classicGroupJoin(context, request, responseFuture);
                 }))
                 .exceptionally(failure -> {
-                    answer.complete(refusal.apply(GroupErrors.of("A join", failure)));
+                    responseFuture.complete(refusal.apply(GroupErrors.of("JoinGroup", failure)));
                     return null;
                 });
-        return answer;
+        return responseFuture;
     }
 
     private void requireSessionTimeout(int timeoutMs) {
@@ -80,15 +80,16 @@ public final class GroupRequests {
     }
 
     public CompletableFuture<SyncGroupResponseData> sync(RequestContext context, SyncGroupRequestData request) {
-        CompletableFuture<SyncGroupResponseData> answer = new CompletableFuture<>();
+        CompletableFuture<SyncGroupResponseData> responseFuture = new CompletableFuture<>();
         var unused = partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.change(groups -> groups.classicGroupSync(context, request, answer)))
+                .thenCompose(partition ->
+                        partition.change(groups -> groups.classicGroupSync(context, request, responseFuture)))
                 .exceptionally(failure -> {
                     Errors error = GroupErrors.ofSync(failure);
-                    answer.complete(new SyncGroupResponseData().setErrorCode(error.code()));
+                    responseFuture.complete(new SyncGroupResponseData().setErrorCode(error.code()));
                     return null;
                 });
-        return answer;
+        return responseFuture;
     }
 
     /** While the groups are loading, heartbeats succeed, so that members stay in their groups. */
@@ -96,7 +97,7 @@ public final class GroupRequests {
         return partitionOfNamed(request.groupId())
                 .thenCompose(partition -> partition.change(groups -> groups.classicGroupHeartbeat(context, request)))
                 .exceptionally(failure -> {
-                    Errors error = GroupErrors.of("A heartbeat", failure);
+                    Errors error = GroupErrors.of("Heartbeat", failure);
                     return new HeartbeatResponseData()
                             .setErrorCode((error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.NONE : error).code());
                 });
@@ -106,7 +107,7 @@ public final class GroupRequests {
         return partitionOfNamed(request.groupId())
                 .thenCompose(partition -> partition.change(groups -> groups.classicGroupLeave(context, request)))
                 .exceptionally(failure -> {
-                    Errors error = GroupErrors.of("A leave", failure);
+                    Errors error = GroupErrors.of("LeaveGroup", failure);
                     return error == Errors.UNKNOWN_MEMBER_ID
                             ? new LeaveGroupResponseData().setMembers(unknownMembers(request))
                             : new LeaveGroupResponseData().setErrorCode(error.code());
@@ -163,7 +164,7 @@ public final class GroupRequests {
                 .thenCompose(partition -> partition.offsets(request, requireStable))
                 .exceptionally(failure -> new OffsetFetchResponseGroup()
                         .setGroupId(request.groupId())
-                        .setErrorCode(GroupErrors.of("An offset fetch", failure).code()));
+                        .setErrorCode(GroupErrors.of("OffsetFetch", failure).code()));
     }
 
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
@@ -171,8 +172,7 @@ public final class GroupRequests {
         return partitionOfNamed(request.groupId())
                 .thenCompose(partition -> partition.deleteOffsets(context, request))
                 .exceptionally(failure -> new OffsetDeleteResponseData()
-                        .setErrorCode(
-                                GroupErrors.of("A deletion of offsets", failure).code()));
+                        .setErrorCode(GroupErrors.of("OffsetDelete", failure).code()));
     }
 
     /** Lists the groups of all loaded partitions; the error code is set if some are not loaded. */
@@ -189,7 +189,8 @@ public final class GroupRequests {
                                         orEmpty(request.typesFilter()),
                                         GroupPartition.LATEST)))
                         .exceptionally(failure -> new ListGroupsResponseData()
-                                .setErrorCode(GroupErrors.of("A list", failure).code())))
+                                .setErrorCode(
+                                        GroupErrors.of("ListGroups", failure).code())))
                 .toList();
         return CompletableFuture.allOf(lists.toArray(CompletableFuture[]::new)).thenApply(done -> {
             ListGroupsResponseData all = new ListGroupsResponseData();
@@ -216,7 +217,7 @@ public final class GroupRequests {
                                         .get(0)))
                         .thenApply(GroupRequests::withoutOutdatedAssignments)
                         .exceptionally(failure -> DescribeGroupsRequest.getErrorDescribedGroupList(
-                                        List.of(id), GroupErrors.of("A description", failure))
+                                        List.of(id), GroupErrors.of("DescribeGroups", failure))
                                 .get(0)));
     }
 
@@ -235,7 +236,7 @@ public final class GroupRequests {
                                 .thenCompose(partition -> partition.deleteGroup(context, id))
                                 .exceptionally(failure -> new DeletableGroupResult()
                                         .setGroupId(id)
-                                        .setErrorCode(GroupErrors.of("A deletion", failure)
+                                        .setErrorCode(GroupErrors.of("DeleteGroups", failure)
                                                 .code())))
                 .thenApply(results -> new DeletableGroupResultCollection(results.iterator()));
     }

@@ -64,7 +64,7 @@ final class GroupTimers implements CoordinatorTimer<Void, CoordinatorRecord> {
                 try {
                     outcomes.accept(operation.generateRecords());
                 } catch (RuntimeException e) {
-                    LOG.warn("Timeout {} of a group failed{}", key, retry ? ", and is tried again" : "", e);
+                    LOG.warn("Failed to handle group timeout {}{}", key, retry ? "; retrying" : "", e);
                     if (retry) {
                         schedule(key, retryBackoffMs, TimeUnit.MILLISECONDS, true, retryBackoffMs, operation);
                     }

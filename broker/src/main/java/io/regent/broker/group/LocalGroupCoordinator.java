@@ -17,6 +17,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
@@ -37,10 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalGroupCoordinator implements LeadershipListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalGroupCoordinator.class);
-    /** The delay before a failed load is retried; doubled after each failure. */
-    private static final long FIRST_RELOAD_MS = 500;
-
-    private static final int MAX_RELOAD_DOUBLINGS = 6;
+    private static final ExponentialBackoff RELOAD_BACKOFF = new ExponentialBackoff(500, 2, 32_000, 0);
     /** Several, so that a slow append delays only the groups of its own partition. */
     private static final int DEFAULT_THREADS = 4;
 
@@ -164,7 +162,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
         if (current == null || (leaderEpoch.isPresent() && leaderEpoch.getAsInt() < current.leaderEpoch())) {
             return;
         }
-        LOG.info("Giving up the groups of {}, which another broker leads", partition);
+        LOG.info("Unloading the groups of {}: this broker is no longer its leader", partition);
         led.remove(partition.partition());
         current.groups().resign();
     }
@@ -192,7 +190,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
         } catch (Throwable failure) {
             // Catches Errors too: otherwise these groups would never be loaded.
             if (!groups.hasResigned()) {
-                LOG.error("Could not load the groups of {}", groups.id(), failure);
+                LOG.error("Failed to load the groups of {}; retrying after a back-off", groups.id(), failure);
                 groups.loadFailed();
                 scheduleReload(groups);
             }
@@ -202,7 +200,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
     private synchronized void scheduleReload(GroupPartition groups) {
         LedPartition failed = led.get(groups.id().partition());
         if (failed != null && failed.groups() == groups) {
-            submit(() -> reload(groups), FIRST_RELOAD_MS << Math.min(failed.failures(), MAX_RELOAD_DOUBLINGS));
+            submit(() -> reload(groups), RELOAD_BACKOFF.backoff(failed.failures()));
         }
     }
 
@@ -217,7 +215,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
         try {
             var unused = loads.schedule(task, delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
-            LOG.debug("Dropped a load of groups: the coordinator is closed");
+            LOG.debug("Not loading groups: the coordinator is closed");
         }
     }
 
@@ -253,18 +251,18 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
         loads.shutdown();
         all.forEach(GroupPartition::resign);
         awaitLoads();
-        Utils.closeQuietly(timer, "timer of the groups");
-        Utils.closeQuietly(events, "events of the groups");
+        Utils.closeQuietly(timer, "group coordinator timer");
+        Utils.closeQuietly(events, "group coordinator event processor");
         // The event threads have ended and queued events are rejected, so this thread may access the groups.
         all.forEach(GroupPartition::unload);
-        Utils.closeQuietly(partitionMetrics, "metrics of the groups' partitions");
-        Utils.closeQuietly(groupMetrics, "metrics of the groups");
+        Utils.closeQuietly(partitionMetrics, "group coordinator runtime metrics");
+        Utils.closeQuietly(groupMetrics, "group metrics");
     }
 
     private void awaitLoads() {
         try {
             if (!loads.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("Groups are still being loaded after {} ms: going on without waiting", CLOSE_TIMEOUT_MS);
+                LOG.warn("The group loader did not stop within {} ms; continuing the shutdown", CLOSE_TIMEOUT_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

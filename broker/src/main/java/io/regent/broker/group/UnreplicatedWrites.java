@@ -19,9 +19,12 @@ import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
  * <p>Used by the partition's events only.
  */
 final class UnreplicatedWrites {
-    /** Further writes are refused: while replication hangs, clients repeat their commits until the ISR shrinks. */
+    /** Further writes are refused: while replication hangs, clients retry their commits until the ISR shrinks. */
     static final int MAX_WRITES = 10_000;
-    /** Likewise, since one write may have thousands. A group that reads 200,000 partitions can commit all at once. */
+    /**
+     * A second limit, since one write may have thousands of offsets. A group that reads 200,000 partitions can commit
+     * all at once.
+     */
     static final int MAX_OFFSETS = 250_000;
 
     /** Applies a replicated record to the groups. */
@@ -60,7 +63,7 @@ final class UnreplicatedWrites {
     void requireRoom() {
         if (writes.size() >= MAX_WRITES || offsetCount >= MAX_OFFSETS) {
             throw new CoordinatorNotAvailableException(
-                    writes.size() + " writes of groups with " + offsetCount + " offsets wait for replication");
+                    writes.size() + " group writes with " + offsetCount + " offsets are waiting for replication");
         }
     }
 
@@ -98,7 +101,7 @@ final class UnreplicatedWrites {
 
     /**
      * Whether a client waits for the commit of a newer offset. Once it gives up, the previous offset counts as stable
-     * again: otherwise the group could not go on while the ISR is too small.
+     * again: otherwise the group could not make progress while the ISR is too small.
      */
     boolean hasWaitingCommit(String group, String topic, int partition) {
         return !waitingCommits.isEmpty()

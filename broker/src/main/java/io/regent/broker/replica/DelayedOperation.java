@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A request that waits for changes of partitions, until its timeout at most. Any thread may try to complete it; it
  * completes exactly once, and its conditions are checked by one thread at a time. It must not be tried under the lock
- * of a partition, since completing it answers a client. An exception in it fails this request only.
+ * of a partition, since completing it sends a response. An exception in it fails this request only.
  *
- * @param <T> the answer
+ * @param <T> the result
  */
 public abstract class DelayedOperation<T> extends TimerTask {
     private static final Logger LOG = LoggerFactory.getLogger(DelayedOperation.class);
@@ -39,8 +39,8 @@ public abstract class DelayedOperation<T> extends TimerTask {
     /** Whether its conditions are met. */
     protected abstract boolean isSatisfied();
 
-    /** The answer; made once, when the conditions are met or at the timeout. */
-    protected abstract T answer();
+    /** Builds the result. Called once, when the conditions are met or at the timeout. */
+    protected abstract T buildResult();
 
     public final CompletableFuture<T> result() {
         return result;
@@ -50,7 +50,7 @@ public abstract class DelayedOperation<T> extends TimerTask {
         return completed.get();
     }
 
-    /** Completes it if it is satisfied. A try that comes while another thread checks makes that one check again. */
+    /** Completes it if it is satisfied. If another thread is checking, that thread checks again instead. */
     final boolean tryComplete() {
         if (tries.getAndIncrement() != 0) {
             return completed.get();
@@ -70,7 +70,7 @@ public abstract class DelayedOperation<T> extends TimerTask {
         try {
             return isSatisfied();
         } catch (Throwable e) {
-            LOG.error("A request that waits for {} cannot be checked, and is answered now", watched(), e);
+            LOG.error("Failed to check a delayed request for {}; completing it now", watched(), e);
             return true;
         }
     }
@@ -86,9 +86,9 @@ public abstract class DelayedOperation<T> extends TimerTask {
 
     private void complete() {
         try {
-            result.complete(answer());
+            result.complete(buildResult());
         } catch (Throwable e) {
-            LOG.error("A request that waited for {} cannot be answered", watched(), e);
+            LOG.error("Failed to build the response to a delayed request for {}", watched(), e);
             result.completeExceptionally(e);
         }
     }
@@ -96,7 +96,7 @@ public abstract class DelayedOperation<T> extends TimerTask {
     /** Runs the action after completion, or now if it is completed already. */
     @SuppressWarnings("FutureReturnValueIgnored") // either way the action has run
     final void whenDone(Runnable action) {
-        result.whenComplete((answer, failure) -> action.run());
+        result.whenComplete((value, failure) -> action.run());
     }
 
     /** Sets the thread that completes it at its timeout. */

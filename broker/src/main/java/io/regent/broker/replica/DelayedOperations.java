@@ -17,8 +17,8 @@ import org.apache.kafka.server.util.timer.TimerTask;
  * All requests that wait on partitions, on one hashed wheel timer. Any thread may call it, but never under a partition's
  * lock, since completing a request sends a response.
  *
- * <p>What is due runs on a thread for each kind, so that a fetch that reads a slow disk at its timeout delays no other
- * kind. The queues of these threads are bounded by the requests in flight and the partitions led.
+ * <p>Each kind of request times out on its own thread, so that a fetch that reads a slow disk at its timeout delays no
+ * other kind. The queues of these threads are bounded by the requests in flight and the partitions led.
  */
 public final class DelayedOperations implements AutoCloseable {
     private static final String NAME = "replica-delayed-operations";

@@ -28,7 +28,7 @@ final class ErrorProofTimer implements Timer {
         try {
             return timer.advanceClock(timeoutMs);
         } catch (RuntimeException | Error e) {
-            LOG.error("The timer of delayed requests failed, and continues", e);
+            LOG.error("The timer for delayed requests hit an error; it keeps running", e);
             return false;
         }
     }

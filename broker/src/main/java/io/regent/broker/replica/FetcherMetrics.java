@@ -57,7 +57,7 @@ public final class FetcherMetrics implements AutoCloseable {
         return nowMs >= dueMs;
     }
 
-    /** @param failed how many partitions fail again and again */
+    /** @param failed how many partitions fail repeatedly */
     public void refresh(Map<TopicPartition, Long> presentLags, long failed, long nowMs) {
         dueMs = nowMs + REFRESH_MS;
         if (shown.computeIfAbsent(name, free -> this) != this) {

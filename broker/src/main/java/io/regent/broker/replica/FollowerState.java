@@ -75,9 +75,9 @@ public record FollowerState(
     }
 
     /**
-     * At the start of a leader epoch. A follower in the ISR gets the whole lag time to show itself; another must fetch
-     * before it counts, so that it does not hold the high watermark back. Its position is forgotten too: it may have
-     * left the ISR because it crashed, and lost records.
+     * At the start of a leader epoch. A follower in the ISR has the whole of replica.lag.time.max.ms for its first
+     * fetch; another must fetch before it counts, so that it does not hold the high watermark back. Its position is
+     * forgotten too: it may have left the ISR because it crashed, and lost records.
      */
     FollowerState atNewEpoch(boolean newLeader, boolean inIsr, long leaderEndOffset, long nowMs) {
         long baseMs = inIsr ? nowMs : 0;

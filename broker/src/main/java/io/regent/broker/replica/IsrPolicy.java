@@ -12,8 +12,8 @@ import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
  */
 final class IsrPolicy {
     /**
-     * A follower that is about to join the ISR holds the high watermark back, and so all writes. It only may if it had caught up
-     * this shortly before. A broker that comes back after a restart had not: it first fetches what it missed.
+     * A follower that is about to join the ISR holds the high watermark back, and so all writes. It may do so only if
+     * it was caught up within this time. That excludes a restarted broker, which first has to fetch what it missed.
      */
     private static final long JOIN_LAG_MS = 1_000;
 
@@ -46,7 +46,7 @@ final class IsrPolicy {
 
     /**
      * The smallest log end among the leader, the maximal ISR and the followers that are about to join it: caught up and
-     * {@code eligible}. The watermark never goes back: the log sees to that.
+     * {@code eligible}. The watermark never goes back: the log enforces that.
      */
     static LogOffsetMetadata highWatermark(
             IsrState isr,

@@ -18,17 +18,20 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Proposes changes of one partition's ISR to the controller, one at a time, and applies the answers.
+ * Proposes changes of one partition's ISR to the controller, one at a time, and applies the responses.
  *
  * <p>Any thread may call it that does not hold the partition's lock: a change is set as pending under the write lock,
- * and sent outside of it, since an answer may complete requests. No change stays pending for ever. After each answer it
- * is committed or withdrawn, or sent again, or replaced by newer state from the controller (KAFKA-12751, KAFKA-2729).
+ * and sent outside of it, since a response may complete requests. No change stays pending forever. After each response
+ * it is committed or withdrawn, or sent again, or replaced by newer state from the controller (KAFKA-12751,
+ * KAFKA-2729).
  */
 final class IsrProposals {
     private static final Logger LOG = LoggerFactory.getLogger(IsrProposals.class);
 
-    /** Between tries when the controller failed at one partition: each may cost it a write to ZooKeeper. */
-    private static final ExponentialBackoff PAUSES = new ExponentialBackoff(50, 2, 1_000, 0);
+    /**
+     * The back-off after the controller returned an error for a partition: each retry may cost it a write to ZooKeeper.
+     */
+    private static final ExponentialBackoff RETRY_BACKOFF = new ExponentialBackoff(50, 2, 1_000, 0);
 
     private final PartitionContext context;
     private final TopicPartition partition;
@@ -46,7 +49,7 @@ final class IsrProposals {
         this.writeLock = writeLock;
     }
 
-    /** @param failures of the controller at this proposal, in a row */
+    /** @param failures consecutive errors from the controller for this proposal */
     private record Sent(LeaderState leader, IsrState.Pending change, Proposal proposal, int failures) {
         Sent failed() {
             return new Sent(leader, change, proposal, failures + 1);
@@ -97,7 +100,7 @@ final class IsrProposals {
             return Optional.empty();
         }
         LOG.info(
-                "Shrinking the ISR {} of {} by {}, which lag behind log end {} and high watermark {}",
+                "Shrinking the ISR {} of {}: followers {} are lagging (log end offset {}, high watermark {})",
                 committed.isr(),
                 partition,
                 lagging,
@@ -156,11 +159,11 @@ final class IsrProposals {
             if (isObsolete(sent) || confirmed.leaderEpoch() != sent.leader.leaderEpoch()) {
                 return false;
             }
-            // If the partition epoch is the same, the ISR was so already. That completes the change too.
+            // If the partition epoch is the same, the controller already had this ISR. That completes the change too.
             sent.leader.commit(confirmed.isr(), confirmed.partitionEpoch());
             context.metrics().isrChanged(sent.change);
             LOG.info(
-                    "The ISR of {} is {} as of partition epoch {}",
+                    "The ISR of {} is now {} (partition epoch {})",
                     partition,
                     confirmed.isr(),
                     confirmed.partitionEpoch());
@@ -183,7 +186,7 @@ final class IsrProposals {
         context.metrics().isrUpdateFailed();
         boolean again = underWriteLock(() -> !isObsolete(sent) && settleRefusal(sent, error));
         if (again) {
-            context.operations().retryIsrChange(PAUSES.backoff(sent.failures), () -> sendAgain(sent.failed()));
+            context.operations().retryIsrChange(RETRY_BACKOFF.backoff(sent.failures), () -> sendAgain(sent.failed()));
         } else {
             // A follower that was not added may have held the high watermark back, and may never fetch again.
             completeIf(underWriteLock(() -> !sent.leader.isRetired() && sent.leader.maybeIncrementHighWatermark()));
@@ -192,8 +195,8 @@ final class IsrProposals {
 
     /**
      * Sends a change again that was refused for stale epochs, if no newer state has come since. The refusal may have
-     * been wrong: the controller was deposed without knowing it, or could not read the partition's state. A repeated
-     * proposal is harmless.
+     * been wrong: the controller had been replaced without knowing it, or could not read the partition's state. A
+     * repeated proposal is harmless.
      */
     void repeatRefused() {
         Optional<Sent> refused = refusedAsOld;
@@ -214,7 +217,7 @@ final class IsrProposals {
             case OPERATION_NOT_ATTEMPTED, INELIGIBLE_REPLICA -> {
                 sent.leader.withdraw(sent.change);
                 LOG.info(
-                        "The controller refused to change the ISR of {} to {}: {}",
+                        "The controller rejected changing the ISR of {} to {}: {}. Keeping the current ISR.",
                         partition,
                         sent.change.proposed(),
                         error);
@@ -228,14 +231,18 @@ final class IsrProposals {
                     INVALID_UPDATE_VERSION,
                     INVALID_REQUEST,
                     NEW_LEADER_ELECTED -> {
-                LOG.info("ISR change of {} to {} waits for newer state: {}", partition, sent.change.proposed(), error);
+                LOG.info(
+                        "The controller rejected changing the ISR of {} to {}: {}. Waiting for newer partition state.",
+                        partition,
+                        sent.change.proposed(),
+                        error);
                 refusedAsOld = Optional.of(sent);
                 yield false;
             }
             default -> {
                 LOG.atLevel(sent.failures == 0 ? Level.WARN : Level.DEBUG)
                         .log(
-                                "ISR change of {} to {} failed, trying again: {}",
+                                "Failed to change the ISR of {} to {}: {}. Retrying.",
                                 partition,
                                 sent.change.proposed(),
                                 error);

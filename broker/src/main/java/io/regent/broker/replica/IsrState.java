@@ -6,13 +6,15 @@ import java.util.Set;
 
 /** The ISR as a leader knows it: committed by the controller, with or without a pending change (KIP-497). Immutable. */
 sealed interface IsrState {
-    /** The ISR that the controller last confirmed, in its order: who joins comes last, as tools show it for Kafka. */
+    /**
+     * The ISR that the controller last confirmed, in its order: a new member comes last, as tools show it for Kafka.
+     */
     Set<Integer> isr();
 
     /** The largest ISR that may be in force. The high watermark waits for all its members. */
     Set<Integer> maximalIsr();
 
-    /** Whether a change was sent and is not answered yet: no other may be sent meanwhile. */
+    /** Whether a change was sent and has no response yet: no other may be sent meanwhile. */
     boolean isInFlight();
 
     /** No change is under way. */
@@ -44,7 +46,7 @@ sealed interface IsrState {
         }
     }
 
-    /** A change that the controller has not answered yet. */
+    /** A change that the controller has not responded to yet. */
     sealed interface Pending extends IsrState {
         Committed committed();
 

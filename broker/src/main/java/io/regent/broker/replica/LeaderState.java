@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * A leader's state in one leader epoch: its followers, the ISR and a pending change of it.
  *
  * <p>{@link Partition} owns it, and calls it under its lock as each method says. It sends nothing: {@link IsrProposals}
- * does. Each leader epoch has a new one. Answers that come for a former one find it retired, and are dropped.
+ * does. Each leader epoch has a new one. Responses for an earlier one find it retired, and are dropped.
  */
 public final class LeaderState {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderState.class);
@@ -185,7 +184,7 @@ public final class LeaderState {
         Set<Integer> inSync = isr.isr();
         if (requiredAcks == -1 && inSync.size() < minIsr()) {
             throw new NotEnoughReplicasException("The ISR " + inSync + " of " + log.topicPartition()
-                    + " is smaller than min.insync.replicas requires: " + minIsr());
+                    + " is smaller than min.insync.replicas, which is " + minIsr());
         }
         return log.appendAsLeader(records, start.leaderEpoch(), origin, guard);
     }
@@ -227,9 +226,5 @@ public final class LeaderState {
             }
         }
         return lowest;
-    }
-
-    boolean isLedFor(TopicPartition partition) {
-        return !retired && log.topicPartition().equals(partition);
     }
 }

@@ -72,12 +72,12 @@ public final class Partition {
         return log.or(() -> context.logs().getLog(topicPartition)).flatMap(PartitionLog::topicId);
     }
 
-    /** A fetcher's news of the leader that this broker follows: whether it still answers for the partition. */
-    public void leaderAnswers(boolean answers) {
-        leaderLost = !answers;
+    /** Called by the fetcher to report whether the leader still serves fetches of this partition. */
+    public void setLeaderResponding(boolean responding) {
+        leaderLost = !responding;
     }
 
-    /** Whether this broker follows a leader that does not answer for the partition any more. It may be the next leader itself. */
+    /** Whether this broker follows a leader that no longer serves the partition. This broker may be the next leader. */
     public boolean awaitsRole() {
         return leaderLost && leader.isEmpty();
     }
@@ -281,7 +281,7 @@ public final class Partition {
 
     /**
      * Takes over an ISR that the controller announced in UpdateMetadata. This corrects the leader's state after the
-     * answer to an ISR change was lost, or the change was refused for its partition epoch (KAFKA-2729).
+     * response to an ISR change was lost, or the change was refused for its partition epoch (KAFKA-2729).
      */
     public void onIsrAnnounced(int announcedLeaderEpoch, int announcedPartitionEpoch, List<Integer> isr) {
         Optional<LeaderState> present = leader;
@@ -320,8 +320,8 @@ public final class Partition {
         return underRead(() -> {
             LeaderState state = leader.orElseThrow(this::notLeader);
             if (isFenced()) {
-                throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " refuses writes to "
-                        + topicPartition + " until the controller confirms that it still leads");
+                throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
+                        + topicPartition + " until the controller confirms that it is still the leader");
             }
             LogAppendInfo info = state.append(records, origin, requiredAcks, guard);
             LeaderHwChange change =
@@ -331,8 +331,8 @@ public final class Partition {
     }
 
     public NotLeaderOrFollowerException notLeader() {
-        return new NotLeaderOrFollowerException(
-                "Broker " + context.brokerId() + " does not lead " + topicPartition + " in epoch " + leaderEpoch);
+        return new NotLeaderOrFollowerException("Broker " + context.brokerId() + " is not the leader of "
+                + topicPartition + " in epoch " + leaderEpoch);
     }
 
     /** Records a follower's fetch. This may add it to the ISR, raise the high watermark and complete requests. */

@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 final class PartitionListeners {
     private final List<Registration> all = new CopyOnWriteArrayList<>();
 
-    /** @param ledSince as of {@link LeaderState#ledSince}; empty when another broker led */
+    /** @param ledSince see {@link LeaderState#ledSince}; empty when another broker led */
     private record Registration(PartitionListener listener, OptionalInt ledSince) {}
 
     void add(PartitionListener listener, OptionalInt ledSince) {

@@ -65,7 +65,7 @@ public final class PartitionReader {
         return result.read;
     }
 
-    /** The bounds of the log for a reader in {@code currentLeaderEpoch}; errors as of {@link #read}. */
+    /** The bounds of the log for a reader in {@code currentLeaderEpoch}; the errors are those of {@link #read}. */
     public LogOffsetSnapshot offsets(Optional<Integer> currentLeaderEpoch, boolean onlyLeader) {
         return partition.underRead(() -> logFor(currentLeaderEpoch, onlyLeader).offsetSnapshot());
     }
@@ -80,7 +80,7 @@ public final class PartitionReader {
         Errors error = epochError(currentLeaderEpoch);
         if (error != Errors.NONE) {
             throw error.exception(partition.topicPartition() + " is in leader epoch " + partition.leaderEpoch()
-                    + " here, not " + currentLeaderEpoch.orElseThrow());
+                    + " on this broker, not " + currentLeaderEpoch.orElseThrow());
         }
         return (onlyLeader ? partition.leaderLog() : partition.log()).orElseThrow(partition::notLeader);
     }
@@ -98,7 +98,7 @@ public final class PartitionReader {
             // retriable.
             Errors error =
                     wanted.currentLeaderEpoch.isPresent() ? Errors.UNKNOWN_LEADER_EPOCH : Errors.NOT_LEADER_OR_FOLLOWER;
-            throw error.exception("Broker " + replicaId + " is no replica of " + partition.topicPartition()
+            throw error.exception("Broker " + replicaId + " is not a replica of " + partition.topicPartition()
                     + " in leader epoch " + partition.leaderEpoch());
         }
     }
@@ -134,8 +134,8 @@ public final class PartitionReader {
             PartitionLog log, int lastFetchedEpoch, long fetchOffset, long logStartOffset) {
         OffsetAndEpoch end = log.endOffsetForEpoch(lastFetchedEpoch)
                 .or(() -> endByLeadership(log, lastFetchedEpoch))
-                .orElseThrow(() -> new OffsetOutOfRangeException(
-                        "Leader epoch " + lastFetchedEpoch + " of " + log.topicPartition() + " is not known here"));
+                .orElseThrow(() -> new OffsetOutOfRangeException("Leader epoch " + lastFetchedEpoch + " of "
+                        + log.topicPartition() + " is unknown to this broker"));
         if (fetchOffset < logStartOffset) {
             throw new OffsetOutOfRangeException("Offset " + fetchOffset + " of " + log.topicPartition()
                     + " is out of range: the log starts at " + logStartOffset);
@@ -163,18 +163,18 @@ public final class PartitionReader {
     /** OffsetsForLeaderEpoch: the largest epoch here up to the given one, and where it ends (KIP-101, KIP-279). */
     public EpochEndOffset lastOffsetForLeaderEpoch(
             Optional<Integer> currentLeaderEpoch, int leaderEpoch, boolean onlyLeader) {
-        EpochEndOffset answer =
+        EpochEndOffset result =
                 new EpochEndOffset().setPartition(partition.topicPartition().partition());
         return partition.underRead(() -> {
             Errors error = epochError(currentLeaderEpoch);
             Optional<PartitionLog> log = onlyLeader ? partition.leaderLog() : partition.log();
             if (error != Errors.NONE || log.isEmpty()) {
-                return answer.setErrorCode((error != Errors.NONE ? error : Errors.NOT_LEADER_OR_FOLLOWER).code());
+                return result.setErrorCode((error != Errors.NONE ? error : Errors.NOT_LEADER_OR_FOLLOWER).code());
             }
             log.get()
                     .endOffsetForEpoch(leaderEpoch)
-                    .ifPresent(end -> answer.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset()));
-            return answer;
+                    .ifPresent(end -> result.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset()));
+            return result;
         });
     }
 }

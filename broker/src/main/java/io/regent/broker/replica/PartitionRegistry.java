@@ -71,7 +71,7 @@ public final class PartitionRegistry {
         return Optional.ofNullable(online.remove(partition));
     }
 
-    /** A directory failed: its partition answers KAFKA_STORAGE_ERROR until the broker starts again. */
+    /** A directory failed: requests for the partition get KAFKA_STORAGE_ERROR until the broker restarts. */
     public void markOffline(TopicPartition topicPartition) {
         offline.add(topicPartition);
         remove(topicPartition).ifPresent(Partition::markOffline);
@@ -93,7 +93,7 @@ public final class PartitionRegistry {
     }
 
     /**
-     * The log of a replica here, whatever its role; errors as of {@link #require}.
+     * The log of a replica here, whatever its role; the errors are those of {@link #require}.
      *
      * @throws NotLeaderOrFollowerException also when the replica has no log yet
      */
@@ -101,7 +101,7 @@ public final class PartitionRegistry {
         return require(topicPartition)
                 .log()
                 .orElseThrow(() -> new NotLeaderOrFollowerException(
-                        "Broker " + context.brokerId() + " holds no log of " + topicPartition + " yet"));
+                        "Broker " + context.brokerId() + " has no log for " + topicPartition + " yet"));
     }
 
     private Supplier<RuntimeException> missing(TopicPartition topicPartition) {
@@ -112,7 +112,7 @@ public final class PartitionRegistry {
         // The controller's requests may not have reached this broker yet, so the client should retry.
         return context.metadata().current().contains(topicPartition)
                 ? () -> new NotLeaderOrFollowerException(
-                        "Broker " + context.brokerId() + " holds no replica of " + topicPartition)
+                        "Broker " + context.brokerId() + " does not host a replica of " + topicPartition)
                 : () -> new UnknownTopicOrPartitionException("Partition " + topicPartition + " does not exist");
     }
 

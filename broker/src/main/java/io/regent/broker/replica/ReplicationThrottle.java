@@ -93,7 +93,7 @@ public final class ReplicationThrottle {
         return decision.covered();
     }
 
-    /** Whether throttled replicas may transfer nothing more now. */
+    /** Whether the limit is exceeded, so that throttled replicas must wait. */
     boolean isExceeded() {
         if (bytesPerSecond == Long.MAX_VALUE) {
             return false;

@@ -35,7 +35,7 @@ public final class ReplicationThrottles {
         logDirs.limitTo(bytesPerSecond);
     }
 
-    /** Whether nothing more must be copied between the log directories of this broker now (KIP-113). */
+    /** Whether copying between the log directories of this broker is throttled now (KIP-113). */
     public boolean holdsBackCopying() {
         return logDirs.isExceeded();
     }
@@ -47,7 +47,7 @@ public final class ReplicationThrottles {
         }
     }
 
-    /** Whether a follower's fetch of this partition must be answered without records now. */
+    /** Whether a follower's fetch of this partition must get a response without records now. */
     public boolean holdsBackServing(Partition partition, int followerId) {
         return !partition.isr().contains(followerId) && isThrottledAsLeader(partition) && leader.isExceeded();
     }

@@ -18,7 +18,7 @@ public final class TopicTraffic implements LogValidator.MetricsRecorder, AutoClo
     private final BrokerTopicMetrics allTopics = new BrokerTopicMetrics(false);
     private final Map<String, BrokerTopicMetrics> topics = new ConcurrentHashMap<>();
 
-    /** A producer wrote to one partition, whatever came of it. */
+    /** A producer wrote to one partition, successfully or not. */
     public void produceRequested(String topic) {
         mark(topic, BrokerTopicMetrics::totalProduceRequestRate, 1);
     }
@@ -38,7 +38,7 @@ public final class TopicTraffic implements LogValidator.MetricsRecorder, AutoClo
         mark(topic, BrokerTopicMetrics::bytesRejectedRate, bytes);
     }
 
-    /** A consumer or a follower read one partition, whatever came of it. */
+    /** A consumer or a follower read one partition, successfully or not. */
     public void fetchRequested(String topic) {
         mark(topic, BrokerTopicMetrics::totalFetchRequestRate, 1);
     }

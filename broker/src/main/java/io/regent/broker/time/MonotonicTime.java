@@ -5,11 +5,11 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * A clock for intervals: {@link #milliseconds} starts at the wall-clock time, and does not follow when that is set. Its readings must not be
- * stored, sent, or compared with those of another clock. Any thread may call it.
+ * A clock for intervals: {@link #milliseconds} starts at the wall-clock time, but ignores later changes of the wall
+ * clock. Its readings must not be stored, sent, or compared with those of another clock. Any thread may call it.
  */
 public final class MonotonicTime implements Time {
-    /** So that 0 is longer ago than any timeout, also on a machine that starts in 1970. */
+    /** Keeps 0 further in the past than any timeout, even on a machine whose clock starts in 1970. */
     private static final long MIN_START_MS = 1L << 40;
 
     private final Time source;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the markers of ended transactions to all of their partitions. Each broker has one request at a time, with all
- * that waits for it. Confined to the coordinator's thread.
+ * Delivers the markers of ended transactions to all of their partitions. One request per broker is in flight, and
+ * carries all markers queued for it. Confined to the coordinator's thread.
  *
  * <p>A marker that may have been written is sent again until a leader confirms it. A second one changes nothing, since
  * the producer's next transaction begins after the confirmation.
@@ -33,28 +33,30 @@ import org.slf4j.LoggerFactory;
 final class MarkerOutbox {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerOutbox.class);
 
-    /** Before a partition without a leader, or one that refused, is tried again; an update of the metadata ends it. */
-    private static final long PAUSE_MS = 100;
-    /** Between two reads of ZooKeeper for a topic that has partitions without a leader. */
-    private static final long LOOK_AGAIN_MS = 2_000;
-    /** Keeps a request short: its answer comes when the last of its partitions has replicated the marker. */
+    /**
+     * The delay before retrying a partition that has no leader or returned an error. A metadata update ends it early.
+     */
+    private static final long RETRY_BACKOFF_MS = 100;
+    /** The interval between two reads of ZooKeeper for a topic that has partitions without a leader. */
+    private static final long LOOKUP_INTERVAL_MS = 2_000;
+    /** Keeps a request short: its response arrives when the last of its partitions has replicated the marker. */
     private static final int MAX_PARTITIONS_PER_REQUEST = 5_000;
 
-    /** Is told that all partitions of an ended transaction have the marker. */
+    /** Is notified when all partitions of an ended transaction have the marker. */
     @FunctionalInterface
     interface Listener {
         void onAllMarked(StatePartition owner, String id, TransactionMetadata outcome);
     }
 
     /** An ended transaction. Not a record: it is a key of maps, and hashing its partitions would cost their number. */
-    private static final class Ending {
+    private static final class EndedTransaction {
         final StatePartition owner;
         final String id;
         final TransactionMetadata outcome;
         /** How many of its partitions have no marker yet. */
         int unmarked;
 
-        Ending(StatePartition owner, String id, TransactionMetadata outcome) {
+        EndedTransaction(StatePartition owner, String id, TransactionMetadata outcome) {
             this.owner = owner;
             this.id = id;
             this.outcome = outcome;
@@ -63,12 +65,12 @@ final class MarkerOutbox {
     }
 
     /** A marker to be written. It is in one place at a time: ready, paused, or in a backlog. */
-    private record Need(Ending ending, TopicPartition partition) {}
+    private record PendingMarker(EndedTransaction transaction, TopicPartition partition) {}
 
     /** The request in flight to a broker, and what waits for the next one. */
     private static final class Backlog {
-        final Deque<Need> waiting = new ArrayDeque<>();
-        final List<Need> sent = new ArrayList<>();
+        final Deque<PendingMarker> waiting = new ArrayDeque<>();
+        final List<PendingMarker> sent = new ArrayList<>();
         /** Partitions of the request whose markers have gone to another leader since. */
         final Set<TopicPartition> redirected = new HashSet<>();
 
@@ -78,31 +80,31 @@ final class MarkerOutbox {
     }
 
     private final PartitionLeaders leaders;
-    private final MarkerSender link;
-    private final TaskQueue turns;
+    private final MarkerSender sender;
+    private final TaskQueue tasks;
     private final Listener listener;
-    private final Deque<Need> ready = new ArrayDeque<>();
+    private final Deque<PendingMarker> ready = new ArrayDeque<>();
     /** By broker. */
     private final Map<Integer, Backlog> backlogs = new HashMap<>();
-    /** Those whose leader is not known, or did not take the marker. */
-    private final Set<Need> paused = new LinkedHashSet<>();
+    /** Markers whose partition has no known leader, or whose write failed. */
+    private final Set<PendingMarker> paused = new LinkedHashSet<>();
 
     /** Topics that are being read from ZooKeeper, or were a moment ago. */
     private final Set<String> lookedUp = new HashSet<>();
 
     private boolean leadersChanged;
 
-    MarkerOutbox(PartitionLeaders leaders, MarkerSender link, TaskQueue turns, Listener listener) {
+    MarkerOutbox(PartitionLeaders leaders, MarkerSender sender, TaskQueue tasks, Listener listener) {
         this.leaders = leaders;
-        this.link = link;
-        this.turns = turns;
+        this.sender = sender;
+        this.tasks = tasks;
         this.listener = listener;
     }
 
     /** @param outcome the prepared commit or abort, which is replicated */
     void add(StatePartition owner, String id, TransactionMetadata outcome) {
-        Ending ending = new Ending(owner, id, outcome);
-        outcome.partitions().forEach(partition -> ready.add(new Need(ending, partition)));
+        EndedTransaction transaction = new EndedTransaction(owner, id, outcome);
+        outcome.partitions().forEach(partition -> ready.add(new PendingMarker(transaction, partition)));
         if (outcome.partitions().isEmpty()) {
             listener.onAllMarked(owner, id, outcome);
         }
@@ -134,21 +136,21 @@ final class MarkerOutbox {
             resume();
             backlogs.forEach(this::redirect);
         }
-        Map<String, List<Need>> leaderless = new LinkedHashMap<>();
-        for (Need need = ready.poll(); need != null; need = ready.poll()) {
-            if (need.ending.owner.isResigned()) {
+        Map<String, List<PendingMarker>> leaderless = new LinkedHashMap<>();
+        for (PendingMarker pending = ready.poll(); pending != null; pending = ready.poll()) {
+            if (pending.transaction.owner.isResigned()) {
                 continue;
             }
-            OptionalInt leader = leaders.leaderOf(need.partition);
+            OptionalInt leader = leaders.leaderOf(pending.partition);
             if (leader.isPresent()) {
                 backlogs.computeIfAbsent(leader.getAsInt(), broker -> new Backlog())
                         .waiting
-                        .add(need);
+                        .add(pending);
             } else {
-                pause(need);
+                pause(pending);
                 leaderless
-                        .computeIfAbsent(need.partition.topic(), topic -> new ArrayList<>())
-                        .add(need);
+                        .computeIfAbsent(pending.partition.topic(), topic -> new ArrayList<>())
+                        .add(pending);
             }
         }
         leaderless.forEach(this::lookUp);
@@ -171,14 +173,14 @@ final class MarkerOutbox {
         Predicate<TopicPartition> isLed =
                 partition -> leaders.leaderOf(partition).equals(OptionalInt.of(broker));
         boolean ledAgain = backlog.redirected.stream().anyMatch(isLed);
-        List<Need> sent = List.copyOf(backlog.sent);
+        List<PendingMarker> sent = List.copyOf(backlog.sent);
         backlog.sent.clear();
-        for (Need need : sent) {
-            if (!ledAgain && isLed.test(need.partition)) {
-                backlog.sent.add(need);
+        for (PendingMarker pending : sent) {
+            if (!ledAgain && isLed.test(pending.partition)) {
+                backlog.sent.add(pending);
             } else {
-                backlog.redirected.add(need.partition);
-                ready.add(need);
+                backlog.redirected.add(pending.partition);
+                ready.add(pending);
             }
         }
         if (backlog.sent.isEmpty()) {
@@ -187,107 +189,113 @@ final class MarkerOutbox {
     }
 
     private void send(int broker, Backlog backlog) {
-        Map<Ending, List<TopicPartition>> partitions = new LinkedHashMap<>();
+        Map<EndedTransaction, List<TopicPartition>> partitions = new LinkedHashMap<>();
         while (!backlog.waiting.isEmpty() && backlog.sent.size() < MAX_PARTITIONS_PER_REQUEST) {
-            Need need = backlog.waiting.remove();
-            backlog.sent.add(need);
-            partitions.computeIfAbsent(need.ending, ending -> new ArrayList<>()).add(need.partition);
+            PendingMarker pending = backlog.waiting.remove();
+            backlog.sent.add(pending);
+            partitions
+                    .computeIfAbsent(pending.transaction, transaction -> new ArrayList<>())
+                    .add(pending.partition);
         }
         List<TxnMarkerEntry> markers = partitions.entrySet().stream()
                 .map(entry -> marker(entry.getKey(), entry.getValue()))
                 .toList();
-        CompletableFuture<Map<Long, Map<TopicPartition, Errors>>> response = link.send(broker, markers);
+        CompletableFuture<Map<Long, Map<TopicPartition, Errors>>> response = sender.send(broker, markers);
         long number = ++backlog.requests;
         backlog.response = response;
         backlog.redirected.clear();
-        turns.when(response, (errors, failure) -> {
+        tasks.when(response, (errors, failure) -> {
             if (number != backlog.requests) {
                 // It was cancelled, and the broker has a newer request.
                 return;
             }
-            List<Need> sent = List.copyOf(backlog.sent);
+            List<PendingMarker> sent = List.copyOf(backlog.sent);
             backlog.sent.clear();
             if (failure == null) {
-                sent.forEach(need -> answered(need, errors));
+                sent.forEach(pending -> onResponse(pending, errors));
             } else {
-                LOG.debug("Broker {} did not respond to markers; {} are sent again", broker, sent.size(), failure);
+                LOG.debug("WriteTxnMarkers to broker {} failed; retrying {} markers", broker, sent.size(), failure);
                 sent.forEach(this::pause);
             }
         });
     }
 
-    /** The epoch is the newest one, as a broker that led in between may have fenced the one of the decision. */
-    private static TxnMarkerEntry marker(Ending ending, List<TopicPartition> partitions) {
-        TransactionMetadata outcome = ending.outcome;
+    /** Uses the current coordinator epoch: an intermediate coordinator may have fenced the epoch of the decision. */
+    private static TxnMarkerEntry marker(EndedTransaction transaction, List<TopicPartition> partitions) {
+        TransactionMetadata outcome = transaction.outcome;
         return new TxnMarkerEntry(
                 outcome.producer().producerId,
                 outcome.producer().epoch,
-                ending.owner.leaderEpoch(),
+                transaction.owner.leaderEpoch(),
                 outcome.state() == TransactionState.PREPARE_COMMIT ? TransactionResult.COMMIT : TransactionResult.ABORT,
                 partitions);
     }
 
-    private void answered(Need need, Map<Long, Map<TopicPartition, Errors>> errors) {
-        long producerId = need.ending.outcome.producer().producerId;
-        Errors error = errors.getOrDefault(producerId, Map.of()).get(need.partition);
+    private void onResponse(PendingMarker pending, Map<Long, Map<TopicPartition, Errors>> errors) {
+        long producerId = pending.transaction.outcome.producer().producerId;
+        Errors error = errors.getOrDefault(producerId, Map.of()).get(pending.partition);
         if (error == null) {
-            pause(need);
+            pause(pending);
             return;
         }
         switch (error) {
-            case NONE, UNSUPPORTED_FOR_MESSAGE_FORMAT -> settle(need);
+            case NONE, UNSUPPORTED_FOR_MESSAGE_FORMAT -> settle(pending);
             case INVALID_PRODUCER_EPOCH -> {
                 LOG.error(
-                        "{} knows a later epoch of producer {} than {}, whose transaction has ended there",
-                        need.partition,
+                        "{} has seen producer {} with an epoch above {}, so the transaction has already ended there; dropping its marker",
+                        pending.partition,
                         producerId,
-                        need.ending.outcome.producer().epoch);
-                settle(need);
+                        pending.transaction.outcome.producer().epoch);
+                settle(pending);
             }
             default -> {
                 LOG.debug(
-                        "The marker of producer {} is to be written to {} again: {}",
+                        "Failed to write the marker of producer {} to {}: {}. Retrying.",
                         producerId,
-                        need.partition,
+                        pending.partition,
                         error);
-                pause(need);
+                pause(pending);
             }
         }
     }
 
-    private void settle(Need need) {
-        Ending ending = need.ending;
-        ending.unmarked--;
-        if (ending.unmarked == 0 && !ending.owner.isResigned()) {
-            listener.onAllMarked(ending.owner, ending.id, ending.outcome);
+    private void settle(PendingMarker pending) {
+        EndedTransaction transaction = pending.transaction;
+        transaction.unmarked--;
+        if (transaction.unmarked == 0 && !transaction.owner.isResigned()) {
+            listener.onAllMarked(transaction.owner, transaction.id, transaction.outcome);
         }
     }
 
-    private void pause(Need need) {
+    private void pause(PendingMarker pending) {
         if (paused.isEmpty()) {
-            turns.after(PAUSE_MS, this::resume);
+            tasks.after(RETRY_BACKOFF_MS, this::resume);
         }
-        paused.add(need);
+        paused.add(pending);
     }
 
     /**
-     * Gives up the markers of deleted partitions. The result holds only for the given markers: a transaction that ends
+     * Drops the markers of deleted partitions. The result holds only for the given markers: a transaction that ends
      * later may have written to a new topic of the same name.
      */
-    private void lookUp(String topic, List<Need> needs) {
+    private void lookUp(String topic, List<PendingMarker> markers) {
         if (!lookedUp.add(topic)) {
             return;
         }
-        Set<TopicPartition> partitions = needs.stream().map(Need::partition).collect(Collectors.toSet());
-        turns.when(leaders.deletedAmong(topic, partitions), (deleted, failure) -> {
-            turns.after(LOOK_AGAIN_MS, () -> lookedUp.remove(topic));
+        Set<TopicPartition> partitions =
+                markers.stream().map(PendingMarker::partition).collect(Collectors.toSet());
+        tasks.when(leaders.deletedAmong(topic, partitions), (deleted, failure) -> {
+            tasks.after(LOOKUP_INTERVAL_MS, () -> lookedUp.remove(topic));
             if (failure != null) {
-                LOG.debug("Cannot read whether topic {} is deleted; its markers keep waiting", topic, failure);
+                LOG.debug("Failed to check whether topic {} is deleted; its markers stay queued", topic, failure);
             } else if (!deleted.isEmpty()) {
-                LOG.info("{} partitions of topic {} are deleted; their markers are dropped", deleted.size(), topic);
-                for (Need need : needs) {
-                    if (deleted.contains(need.partition) && paused.remove(need)) {
-                        settle(need);
+                LOG.info(
+                        "{} partitions of topic {} were deleted; dropping their transaction markers",
+                        deleted.size(),
+                        topic);
+                for (PendingMarker pending : markers) {
+                    if (deleted.contains(pending.partition) && paused.remove(pending)) {
+                        settle(pending);
                     }
                 }
             }

@@ -13,8 +13,8 @@ interface MarkerSender {
     /**
      * Sends WriteTxnMarkers. Cancelling the returned future withdraws the request, unless the broker is handling it already.
      *
-     * @return the error of each partition, by producer id. It fails when there is no answer; the markers may have been
-     *     written then
+     * @return the error of each partition, by producer id. It fails when there is no response; the markers may have
+     *     been written then
      */
     CompletableFuture<Map<Long, Map<TopicPartition, Errors>>> send(int broker, List<TxnMarkerEntry> markers);
 }

@@ -65,7 +65,7 @@ public final class MarkerWriter {
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).thenApply(done -> errors);
     }
 
-    /** The groups' coordinator writes the marker itself, since it has to know when the offsets count. */
+    /** The group coordinator writes the marker itself, since it has to know when the offsets take effect. */
     private CompletableFuture<Errors> endInGroups(TopicPartition partition, TxnMarkerEntry marker) {
         return groups.endTransaction(
                         partition.partition(),
@@ -83,7 +83,7 @@ public final class MarkerWriter {
                 marker.producerId(), marker.producerEpoch(), new EndTransactionMarker(type, marker.coordinatorEpoch()));
     }
 
-    /** Apache Kafka's coordinator repeats a marker after these errors only, and drops it after any other. */
+    /** Apache Kafka's coordinator retries a marker after these errors only, and drops it after any other. */
     private static Errors known(Errors error) {
         return switch (error) {
             case NONE,

@@ -6,7 +6,7 @@ package io.regent.broker.txn;
  * @param state as Kafka's tools name it
  */
 public record OpenTransaction(String id, String state, long startedMs, int timeoutMs, int partitions) {
-    /** Whether it should have ended by now. */
+    /** Whether the transaction should have ended by now. */
     public boolean isLate(long nowMs) {
         return nowMs - startedMs > timeoutMs;
     }

@@ -4,9 +4,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
-/** A request until it is answered. It may be tried several times. Confined to the coordinator's thread. */
+/** An operation that has not completed yet. It may be attempted several times. Confined to the coordinator's thread. */
 final class PendingOperation {
-    /** @param producer who has the transactional id now, if there was no error */
+    /** @param producer the current owner of the transactional id, if there was no error */
     record Outcome(Errors error, ProducerIdAndEpoch producer) {
         static Outcome refused(Errors error) {
             return new Outcome(error, ProducerIdAndEpoch.NONE);
@@ -15,14 +15,14 @@ final class PendingOperation {
 
     private final String id;
     private final Consumer<Outcome> reply;
-    private TransactionOperation request;
-    private boolean answered;
+    private TransactionOperation operation;
+    private boolean completed;
     private boolean waited;
     private boolean written;
 
-    PendingOperation(String id, TransactionOperation request, Consumer<Outcome> reply) {
+    PendingOperation(String id, TransactionOperation operation, Consumer<Outcome> reply) {
         this.id = id;
-        this.request = request;
+        this.operation = operation;
         this.reply = reply;
     }
 
@@ -30,43 +30,43 @@ final class PendingOperation {
         return id;
     }
 
-    TransactionOperation request() {
-        return request;
+    TransactionOperation operation() {
+        return operation;
     }
 
     void changeTo(TransactionOperation next) {
-        request = next;
+        operation = next;
     }
 
-    boolean isAnswered() {
-        return answered;
+    boolean isComplete() {
+        return completed;
     }
 
-    /** Only the first answer counts. */
-    void answer(Outcome outcome) {
-        if (!answered) {
-            answered = true;
+    /** Only the first outcome counts. */
+    void complete(Outcome outcome) {
+        if (!completed) {
+            completed = true;
             reply.accept(outcome);
         }
     }
 
     void refuse(Errors error) {
-        answer(Outcome.refused(error));
+        complete(Outcome.refused(error));
     }
 
-    void beginsToBeWritten() {
+    void markWritten() {
         written = true;
     }
 
-    /** Makes the client ask again, unless the request is taking effect: it would then take effect twice. */
+    /** Makes the client retry, unless the operation is being written: a retry would apply it twice. */
     void endWait() {
         if (!written) {
             refuse(Errors.CONCURRENT_TRANSACTIONS);
         }
     }
 
-    /** Whether it begins to wait now, for the first time. */
-    boolean beginsToWait() {
+    /** Marks the operation as waiting, and returns whether it waits for the first time. */
+    boolean startWaiting() {
         boolean first = !waited;
         waited = true;
         return first;

@@ -18,7 +18,7 @@ public final class ProducerIds {
     public record Block(long first, long last) {
         public Block {
             if (first < 0 || last < first) {
-                throw new IllegalArgumentException("no block of producer ids: " + first + " to " + last);
+                throw new IllegalArgumentException("Invalid block of producer ids: " + first + " to " + last);
             }
         }
 
@@ -57,7 +57,7 @@ public final class ProducerIds {
     /** Fails with a retriable error if other requests that waited for the same block used it up. */
     private synchronized long takeAfterReserving() {
         if (!hasId()) {
-            throw new CoordinatorLoadInProgressException("no producer ids could be reserved yet");
+            throw new CoordinatorLoadInProgressException("No block of producer ids is available yet");
         }
         return take();
     }
@@ -95,7 +95,7 @@ public final class ProducerIds {
             following = block;
         } else {
             LOG.warn(
-                    "Could not reserve producer ids: {}",
+                    "Failed to reserve a block of producer ids: {}. Retrying with the next InitProducerId request.",
                     Errors.maybeUnwrapException(failure).toString());
         }
     }

@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks other brokers, as coordinators, whether partitions are in open transactions. Each broker has one request at a
- * time; what comes meanwhile goes with the next.
+ * Asks other brokers, as coordinators, whether partitions are in open transactions. One request per broker is in
+ * flight; verifications that arrive meanwhile are batched into the next.
  *
- * <p>Any thread may ask; the one that receives the other broker's response answers.
+ * <p>Any thread may call it. Futures complete on the thread that receives the response.
  */
 final class RemoteVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteVerifier.class);
@@ -43,21 +43,21 @@ final class RemoteVerifier {
      */
     static final int MAX_WAITING = 10_000;
 
-    private record Question(
+    private record Verification(
             String transactionalId,
             ProducerIdAndEpoch producer,
             Set<TopicPartition> partitions,
-            CompletableFuture<Map<TopicPartition, Errors>> answer) {
+            CompletableFuture<Map<TopicPartition, Errors>> result) {
 
-        void answerAll(Errors error) {
-            answer.complete(partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> error)));
+        void completeAll(Errors error) {
+            result.complete(partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> error)));
         }
     }
 
     /** The request in flight to a coordinator, and what waits for the next one. Guarded by {@code backlogs}. */
     private static final class Backlog {
-        final List<Question> waiting = new ArrayList<>();
-        List<Question> sent = List.of();
+        final List<Verification> waiting = new ArrayList<>();
+        List<Verification> sent = List.of();
         CompletableFuture<AbstractResponse> response = CompletableFuture.completedFuture(null);
     }
 
@@ -67,78 +67,78 @@ final class RemoteVerifier {
         CompletableFuture<AbstractResponse> send(Node to, AddPartitionsToTxnRequest.Builder request);
     }
 
-    private final Sender link;
+    private final Sender sender;
     /** By coordinator, while it has a request in flight. */
     private final Map<Node, Backlog> backlogs = new HashMap<>();
 
-    RemoteVerifier(Sender link) {
-        this.link = link;
+    RemoteVerifier(Sender sender) {
+        this.sender = sender;
     }
 
     /** @return the error of each partition; NONE for all if the coordinator cannot verify. It never fails */
-    CompletableFuture<Map<TopicPartition, Errors>> ask(
+    CompletableFuture<Map<TopicPartition, Errors>> verify(
             Node coordinator, String transactionalId, ProducerIdAndEpoch producer, Set<TopicPartition> partitions) {
-        Question question = new Question(transactionalId, producer, partitions, new CompletableFuture<>());
+        Verification verification = new Verification(transactionalId, producer, partitions, new CompletableFuture<>());
         synchronized (backlogs) {
             Backlog backlog = backlogs.computeIfAbsent(coordinator, idle -> new Backlog());
             if (backlog.waiting.size() >= MAX_WAITING) {
-                question.answerAll(Errors.COORDINATOR_NOT_AVAILABLE);
-                return question.answer;
+                verification.completeAll(Errors.COORDINATOR_NOT_AVAILABLE);
+                return verification.result;
             }
-            backlog.waiting.add(question);
+            backlog.waiting.add(verification);
             if (!backlog.sent.isEmpty()) {
-                return question.answer;
+                return verification.result;
             }
             backlog.sent = takeRequest(backlog.waiting);
         }
         send(coordinator);
-        return question.answer;
+        return verification.result;
     }
 
     /**
-     * Ends the verifications of ids whose coordinator has moved with NOT_COORDINATOR, since the former one may hang. A
+     * Fails the verifications of ids whose coordinator has moved with NOT_COORDINATOR, since the former one may hang. A
      * request that nobody waits for any more is cancelled.
      */
-    void refuseMoved(Function<String, Optional<Node>> coordinatorOf) {
-        List<Question> moved = new ArrayList<>();
+    void failMoved(Function<String, Optional<Node>> coordinatorOf) {
+        List<Verification> moved = new ArrayList<>();
         List<CompletableFuture<AbstractResponse>> obsolete = new ArrayList<>();
         synchronized (backlogs) {
-            backlogs.forEach((asked, backlog) -> {
-                Predicate<Question> hasMoved = question ->
-                        !coordinatorOf.apply(question.transactionalId).equals(Optional.of(asked));
-                backlog.waiting.removeIf(question -> hasMoved.test(question) && moved.add(question));
+            backlogs.forEach((coordinator, backlog) -> {
+                Predicate<Verification> hasMoved = verification ->
+                        !coordinatorOf.apply(verification.transactionalId).equals(Optional.of(coordinator));
+                backlog.waiting.removeIf(verification -> hasMoved.test(verification) && moved.add(verification));
                 backlog.sent.stream().filter(hasMoved).forEach(moved::add);
                 if (backlog.sent.stream().allMatch(hasMoved)) {
                     obsolete.add(backlog.response);
                 }
             });
         }
-        moved.forEach(question -> question.answerAll(Errors.NOT_COORDINATOR));
+        moved.forEach(verification -> verification.completeAll(Errors.NOT_COORDINATOR));
         obsolete.forEach(response -> response.cancel(false));
     }
 
     /** A request has one producer for each id. Another one, an earlier or a later owner of the id, keeps waiting. */
-    private static List<Question> takeRequest(List<Question> waiting) {
+    private static List<Verification> takeRequest(List<Verification> waiting) {
         Map<String, ProducerIdAndEpoch> producers = new HashMap<>();
-        List<Question> taken = new ArrayList<>();
-        waiting.removeIf(question -> producers
-                        .computeIfAbsent(question.transactionalId, id -> question.producer)
-                        .equals(question.producer)
-                && taken.add(question));
+        List<Verification> taken = new ArrayList<>();
+        waiting.removeIf(verification -> producers
+                        .computeIfAbsent(verification.transactionalId, id -> verification.producer)
+                        .equals(verification.producer)
+                && taken.add(verification));
         return taken;
     }
 
     private void send(Node coordinator) {
-        List<Question> sent;
+        List<Verification> sent;
         CompletableFuture<AbstractResponse> pending;
         synchronized (backlogs) {
             Backlog backlog = backlogs.get(coordinator);
             sent = backlog.sent;
-            pending = link.send(coordinator, request(sent));
+            pending = sender.send(coordinator, request(sent));
             backlog.response = pending;
         }
         var unused = pending.whenComplete((response, failure) -> {
-            answer(sent, (AddPartitionsToTxnResponse) response, failure);
+            complete(sent, (AddPartitionsToTxnResponse) response, failure);
             sendNext(coordinator);
         });
     }
@@ -155,14 +155,14 @@ final class RemoteVerifier {
         send(coordinator);
     }
 
-    private static AddPartitionsToTxnRequest.Builder request(List<Question> questions) {
+    private static AddPartitionsToTxnRequest.Builder request(List<Verification> verifications) {
         Map<String, Set<TopicPartition>> partitions = new LinkedHashMap<>();
         Map<String, ProducerIdAndEpoch> producers = new HashMap<>();
-        questions.forEach(question -> {
-            producers.put(question.transactionalId, question.producer);
+        verifications.forEach(verification -> {
+            producers.put(verification.transactionalId, verification.producer);
             partitions
-                    .computeIfAbsent(question.transactionalId, id -> new LinkedHashSet<>())
-                    .addAll(question.partitions);
+                    .computeIfAbsent(verification.transactionalId, id -> new LinkedHashSet<>())
+                    .addAll(verification.partitions);
         });
         AddPartitionsToTxnTransactionCollection transactions = new AddPartitionsToTxnTransactionCollection();
         partitions.forEach((id, all) -> transactions.add(new AddPartitionsToTxnTransaction()
@@ -187,22 +187,24 @@ final class RemoteVerifier {
         return topics;
     }
 
-    private static void answer(List<Question> sent, AddPartitionsToTxnResponse response, Throwable failure) {
+    private static void complete(List<Verification> sent, AddPartitionsToTxnResponse response, Throwable failure) {
         if (failure instanceof UnsupportedVersionException) {
-            LOG.debug("A coordinator is too old to verify {} transactions; their records are accepted", sent.size());
-            sent.forEach(question -> question.answerAll(Errors.NONE));
+            LOG.debug(
+                    "The coordinator does not support verification; accepting the records of {} transactions unverified",
+                    sent.size());
+            sent.forEach(verification -> verification.completeAll(Errors.NONE));
         } else if (failure != null) {
-            LOG.debug("{} transactions could not be verified; their producers retry", sent.size(), failure);
-            sent.forEach(question -> question.answerAll(Errors.NETWORK_EXCEPTION));
+            LOG.debug("Failed to verify {} transactions; their producers will retry", sent.size(), failure);
+            sent.forEach(verification -> verification.completeAll(Errors.NETWORK_EXCEPTION));
         } else if (response.data().errorCode() != Errors.NONE.code()) {
-            sent.forEach(question ->
-                    question.answerAll(Errors.forCode(response.data().errorCode())));
+            sent.forEach(verification ->
+                    verification.completeAll(Errors.forCode(response.data().errorCode())));
         } else {
             // Called once, since it converts the whole response.
             Map<String, Map<TopicPartition, Errors>> byId = response.errors();
-            for (Question question : sent) {
-                Map<TopicPartition, Errors> errors = byId.getOrDefault(question.transactionalId, Map.of());
-                question.answer.complete(question.partitions.stream()
+            for (Verification verification : sent) {
+                Map<TopicPartition, Errors> errors = byId.getOrDefault(verification.transactionalId, Map.of());
+                verification.result.complete(verification.partitions.stream()
                         .collect(Collectors.toMap(
                                 partition -> partition,
                                 partition -> errors.getOrDefault(partition, Errors.NETWORK_EXCEPTION))));

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicaStateLog implements StateLog, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaStateLog.class);
     private static final short ACKS_ALL = -1;
-    private static final long CLOSE_PATIENCE_MS = 5_000;
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final PartitionRegistry partitions;
     private final Appends appends;
@@ -116,7 +116,7 @@ final class ReplicaStateLog implements StateLog, AutoCloseable {
         return new Loaded(ids, scan.nextOffset());
     }
 
-    /** A record that nobody can read costs no other id its state. */
+    /** Skips an unreadable record, so that the other ids still load. */
     private static void take(Record entry, TopicPartition partition, Map<String, TransactionMetadata> ids) {
         try {
             String id = StateRecords.id(entry.key());
@@ -126,11 +126,7 @@ final class ReplicaStateLog implements StateLog, AutoCloseable {
                 ids.remove(id);
             }
         } catch (RuntimeException unreadable) {
-            LOG.error(
-                    "The record at offset {} of {} cannot be read, and is skipped",
-                    entry.offset(),
-                    partition,
-                    unreadable);
+            LOG.error("Cannot parse the record at offset {} of {}; skipping it", entry.offset(), partition, unreadable);
         }
     }
 
@@ -141,11 +137,11 @@ final class ReplicaStateLog implements StateLog, AutoCloseable {
                 .orElseThrow(() -> new NotLeaderOrFollowerException(partition + " is not led by this broker"));
     }
 
-    /** Lets a read end: an interrupt would close the segment's file. */
+    /** Waits for a running read: an interrupt would close the segment's file. */
     @Override
     public void close() throws InterruptedException {
         closed = true;
         loads.shutdown();
-        var unused = loads.awaitTermination(CLOSE_PATIENCE_MS, TimeUnit.MILLISECONDS);
+        var unused = loads.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 }

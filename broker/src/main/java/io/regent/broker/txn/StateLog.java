@@ -22,12 +22,12 @@ interface StateLog {
      */
     Appended append(int partition, MemoryRecords records);
 
-    /** How large a batch may be. */
+    /** The maximum size of a batch. */
     int maxBatchBytes(int partition);
 
     /**
-     * Up to which offset the log is replicated. Empty when this broker does not lead the partition, or has not led it
-     * all the time since the given epoch: an offset of that time may hold another record now.
+     * The offset up to which the log is replicated. Empty when this broker does not lead the partition, or has not led
+     * it continuously since the given epoch: an offset of that time may hold another record now.
      */
     OptionalLong replicatedOffset(int partition, int sinceLeaderEpoch);
 

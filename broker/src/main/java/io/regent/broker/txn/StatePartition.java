@@ -24,7 +24,7 @@ final class StatePartition {
     record Write(
             TransactionalId id,
             Optional<TransactionMetadata> next,
-            PendingOperation attempt,
+            PendingOperation operation,
             long deadlineMs,
             SimpleRecord record) {}
 
@@ -35,7 +35,7 @@ final class StatePartition {
     private int leaderEpoch;
     private boolean serving;
     private boolean resigned;
-    /** Up to where the log was read when this broker was elected. */
+    /** The log end offset at the load. */
     private OptionalLong loadedEnd = OptionalLong.empty();
 
     private final Map<String, TransactionalId> ids = new LinkedHashMap<>();
@@ -68,8 +68,8 @@ final class StatePartition {
     }
 
     /**
-     * Whether all that was read is replicated now. What is not may be lost with the next election, so nobody may act on
-     * it.
+     * Whether all loaded records are replicated. Unreplicated ones may be lost in the next election, so they must not
+     * be acted on.
      */
     boolean mayServe(StateLog log) {
         return !serving
@@ -168,7 +168,7 @@ final class StatePartition {
         return appended.stream()
                 .map(Appended::write)
                 .takeWhile(write -> write.deadlineMs() <= nowMs)
-                .filter(write -> !write.attempt().isAnswered())
+                .filter(write -> !write.operation().isComplete())
                 .toList();
     }
 

@@ -93,7 +93,7 @@ final class StateRecords {
     /**
      * The transactional id of a record.
      *
-     * @throws RuntimeException when it is no key of a version that Kafka 3.9 knows
+     * @throws RuntimeException if the key's version is unknown to Kafka 3.9
      */
     static String id(ByteBuffer key) {
         short version = key.getShort();
@@ -101,7 +101,7 @@ final class StateRecords {
         return new TransactionLogKey(new ByteBufferAccessor(key), version).transactionalId();
     }
 
-    /** The value of a record that is no tombstone. @throws RuntimeException as {@link #id} */
+    /** The value of a record that is not a tombstone. @throws RuntimeException as {@link #id} */
     static TransactionMetadata value(ByteBuffer value, Header[] headers) {
         short version = value.getShort();
         requireKnown("value", version, TransactionLogValue.HIGHEST_SUPPORTED_VERSION);
@@ -111,8 +111,8 @@ final class StateRecords {
                 previous(headers),
                 read.transactionTimeoutMs(),
                 TransactionState.of(read.transactionStatus())
-                        .orElseThrow(
-                                () -> new IllegalArgumentException("there is no state " + read.transactionStatus())),
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("Unknown transaction state " + read.transactionStatus())),
                 partitions(read.transactionPartitions()),
                 read.transactionLastUpdateTimestampMs(),
                 read.transactionStartTimestampMs());
@@ -129,7 +129,7 @@ final class StateRecords {
 
     private static void requireKnown(String part, short version, short highest) {
         if (version < 0 || version > highest) {
-            throw new IllegalArgumentException("the " + part + " has version " + version + ", which is not known");
+            throw new IllegalArgumentException("The record's " + part + " has unknown version " + version);
         }
     }
 }

@@ -2,17 +2,19 @@ package io.regent.broker.txn;
 
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.protocol.Errors;
 
-/** What the coordinator's thread does later: at a time, or when a future is done. Confined to that thread. */
+/**
+ * Tasks that the coordinator's thread runs later: after a delay, or when a future completes. Confined to that thread.
+ */
 final class TaskQueue {
-    private record Task(long atMs, long order, Runnable work) implements Comparable<Task> {
+    private record Task(long atMs, long sequence, Runnable work) implements Comparable<Task> {
         @Override
         public int compareTo(Task other) {
-            return atMs == other.atMs ? Long.compare(order, other.order) : Long.compare(atMs, other.atMs);
+            return atMs == other.atMs ? Long.compare(sequence, other.sequence) : Long.compare(atMs, other.atMs);
         }
     }
 
@@ -22,7 +24,7 @@ final class TaskQueue {
     private long scheduled;
 
     /**
-     * @param nowMs a clock that does not jump
+     * @param nowMs a monotonic clock
      * @param thread runs a task in the coordinator's thread
      */
     TaskQueue(LongSupplier nowMs, Executor thread) {
@@ -40,9 +42,8 @@ final class TaskQueue {
 
     /** @param next gets the result or the failure */
     <T> void when(CompletableFuture<T> awaited, BiConsumer<T, Throwable> next) {
-        var unused = awaited.whenComplete((result, failure) -> thread.execute(() -> next.accept(
-                result,
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure)));
+        var unused = awaited.whenComplete(
+                (result, failure) -> thread.execute(() -> next.accept(result, Errors.maybeUnwrapException(failure))));
     }
 
     void runDue() {
@@ -52,8 +53,8 @@ final class TaskQueue {
         }
     }
 
-    /** How long nothing is due; 0 if something is. */
-    long pauseMs() {
+    /** The time until the next task is due; 0 if one is due now. */
+    long delayMs() {
         return tasks.isEmpty() ? Long.MAX_VALUE : Math.max(0, tasks.peek().atMs() - nowMs());
     }
 }

@@ -41,22 +41,22 @@ import org.slf4j.LoggerFactory;
 /**
  * Coordinates the transactions whose ids belong to partitions of {@code __transaction_state} that this broker leads.
  *
- * <p>Any thread may call it. One thread owns the state: what others want is a task in its inbox.
+ * <p>Any thread may call it. One thread owns the state: other threads submit tasks to its inbox.
  */
 public final class TransactionCoordinator implements LeadershipListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
 
-    /** Of one turn, after which what was decided is written. */
+    /** The most tasks that run between two flushes. */
     private static final int MAX_TASKS = 1_000;
 
-    private static final long CLOSE_PATIENCE_MS = 5_000;
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
     private static final short MARKERS_VERSION = 1;
 
     /**
-     * The parts of the broker that it works with.
+     * The parts of the broker that the coordinator uses.
      *
      * @param partitionCount of {@code __transaction_state}, now or when it is created
-     * @param producerIds gives ids that nobody had
+     * @param producerIds supplies unused producer ids
      * @param partitionsOf how many partitions a topic has in ZooKeeper; 0 if it is deleted or being deleted
      */
     public record Environment(
@@ -71,20 +71,20 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
 
     private final Environment environment;
     private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
-    private final AtomicBoolean progressNoted = new AtomicBoolean();
-    private final AtomicBoolean metadataNoted = new AtomicBoolean();
+    private final AtomicBoolean progressQueued = new AtomicBoolean();
+    private final AtomicBoolean metadataQueued = new AtomicBoolean();
     private final PartitionListener progress = new Progress();
     private final ReplicaStateLog log;
     private final MarkerWriter markers;
-    private final AsyncSender markerLink;
-    private final TransactionStateMachine coordinator;
+    private final AsyncSender markerSender;
+    private final TransactionStateMachine stateMachine;
     private final TransactionMetrics metrics;
     private final TransactionRequests requests;
     private final TransactionVerifier verifier;
     private final Thread thread;
     private volatile boolean closed;
 
-    /** @param config of which it reads the transaction.* keys and request.timeout.ms */
+    /** @param config the source of the transaction.* keys and request.timeout.ms */
     public TransactionCoordinator(AbstractConfig config, Environment environment) {
         this.environment = environment;
         int requestTimeoutMs = config.getInt(ServerConfigs.REQUEST_TIMEOUT_MS_CONFIG);
@@ -93,11 +93,11 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
                 environment.replicas().appends(),
                 config.getInt(TransactionLogConfigs.TRANSACTIONS_LOAD_BUFFER_SIZE_CONFIG));
         this.markers = new MarkerWriter(environment.replicas().appends(), environment.groups(), requestTimeoutMs);
-        this.markerLink = new AsyncSender(
+        this.markerSender = new AsyncSender(
                 "broker-" + environment.brokerId() + "-transaction-markers",
                 environment.interBrokerListener(),
                 requestTimeoutMs);
-        this.coordinator = new TransactionStateMachine(
+        this.stateMachine = new TransactionStateMachine(
                 new TransactionStateMachine.Settings(
                         environment.partitionCount(),
                         requestTimeoutMs,
@@ -116,7 +116,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
                         Time.SYSTEM::milliseconds,
                         new MonotonicTime(Time.SYSTEM)::milliseconds,
                         inbox::add));
-        this.metrics = new TransactionMetrics(coordinator);
+        this.metrics = new TransactionMetrics(stateMachine);
         this.requests = new TransactionRequests(
                 this, config.getInt(TransactionStateManagerConfigs.TRANSACTIONS_MAX_TIMEOUT_MS_CONFIG));
         this.verifier = new TransactionVerifier(environment, requests, requestTimeoutMs);
@@ -124,7 +124,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
                 Thread.ofPlatform().daemon().name("transaction-coordinator").unstarted(this::run);
     }
 
-    /** Starts to coordinate. Partitions that are led already are not looked for. */
+    /** Starts the coordinator. It does not pick up partitions that this broker already leads. */
     public void start() {
 
         verifier.start();
@@ -135,10 +135,10 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
 
     /** One task stands for all updates until it runs, so that they do not pile up while the owning thread is stalled. */
     private void metadataChanged() {
-        if (metadataNoted.compareAndSet(false, true)) {
+        if (metadataQueued.compareAndSet(false, true)) {
             inbox.add(() -> {
-                metadataNoted.set(false);
-                coordinator.metadataChanged();
+                metadataQueued.set(false);
+                stateMachine.metadataChanged();
             });
         }
     }
@@ -163,16 +163,16 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
 
     /** The partition of {@code __transaction_state} that an id belongs to. */
     int partitionFor(String transactionalId) {
-        return coordinator.partitionFor(transactionalId);
+        return stateMachine.partitionFor(transactionalId);
     }
 
-    /** Has the owning thread do something. After the close it is not done, and {@code refusal} runs. */
-    void tell(Consumer<TransactionStateMachine> task, Runnable refusal) {
+    /** Runs a task on the owning thread. Once the coordinator is closed, {@code refusal} runs instead. */
+    void submit(Consumer<TransactionStateMachine> task, Runnable refusal) {
         inbox.add(() -> {
             if (closed) {
                 refusal.run();
             } else {
-                task.accept(coordinator);
+                task.accept(stateMachine);
             }
         });
         if (closed && !thread.isAlive()) {
@@ -184,27 +184,27 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
     public void onLeader(TopicPartition partition, int leaderEpoch) {
         if (partition.topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
             environment.replicas().partitions().find(partition).ifPresent(led -> {
-                // A listener hears of the leadership in which it was added.
+                // A listener is notified only during the leadership in which it was added.
                 led.removeListener(progress);
                 led.addListener(progress);
             });
-            inbox.add(() -> coordinator.elected(partition.partition(), leaderEpoch));
+            inbox.add(() -> stateMachine.elected(partition.partition(), leaderEpoch));
         }
     }
 
     @Override
     public void onResigned(TopicPartition partition, OptionalInt leaderEpoch) {
         if (partition.topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
-            inbox.add(() -> coordinator.resigned(partition.partition(), leaderEpoch));
+            inbox.add(() -> stateMachine.resigned(partition.partition(), leaderEpoch));
         }
     }
 
-    /** Wakes the owning thread when more of a partition is replicated: each turn looks at all of them. */
+    /** Wakes the owning thread when more of a partition is replicated: each flush checks all partitions. */
     private final class Progress implements PartitionListener {
         @Override
         public void onHighWatermarkUpdated(TopicPartition partition, long offset) {
-            if (progressNoted.compareAndSet(false, true)) {
-                inbox.add(() -> progressNoted.set(false));
+            if (progressQueued.compareAndSet(false, true)) {
+                inbox.add(() -> progressQueued.set(false));
             }
         }
     }
@@ -219,7 +219,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
             return CompletableFuture.failedFuture(new IOException("Broker " + broker + " is not alive"));
         }
         CompletableFuture<AbstractResponse> response =
-                markerLink.send(node.get(), new WriteTxnMarkersRequest.Builder(MARKERS_VERSION, entries));
+                markerSender.send(node.get(), new WriteTxnMarkersRequest.Builder(MARKERS_VERSION, entries));
         CompletableFuture<Map<Long, Map<TopicPartition, Errors>>> errors =
                 response.thenApply(body -> ((WriteTxnMarkersResponse) body).errorsByProducerId());
         // A dependent future does not pass its cancellation on by itself.
@@ -231,19 +231,19 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
         List<Runnable> tasks = new ArrayList<>();
         while (!closed) {
             try {
-                Runnable first = inbox.poll(coordinator.pauseMs(), TimeUnit.MILLISECONDS);
+                Runnable first = inbox.poll(stateMachine.delayMs(), TimeUnit.MILLISECONDS);
                 if (first != null) {
                     tasks.add(first);
                     inbox.drainTo(tasks, MAX_TASKS);
                 }
             } catch (InterruptedException e) {
-                LOG.warn("The transaction coordinator is interrupted, and goes on");
+                LOG.warn("The transaction coordinator's thread was interrupted; ignoring the interrupt");
             }
             tasks.forEach(TransactionCoordinator::runGuarded);
             tasks.clear();
-            runGuarded(coordinator::endTurn);
+            runGuarded(stateMachine::flush);
         }
-        runGuarded(coordinator::close);
+        runGuarded(stateMachine::close);
         runAll();
     }
 
@@ -253,24 +253,24 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
         }
     }
 
-    /** An error in one task must not keep the others from being done. */
+    /** An error in one task must not keep the others from running. */
     private static void runGuarded(Runnable task) {
         try {
             task.run();
         } catch (Throwable e) {
             EssentialThreads.taskFailed(e);
-            LOG.error("A task of the transaction coordinator failed", e);
+            LOG.error("A task of the transaction coordinator failed; continuing with the next one", e);
         }
     }
 
-    /** Answers all that wait, and ends the threads. */
+    /** Fails all pending requests and stops the threads. */
     @Override
     public void close() throws InterruptedException {
         closed = true;
         inbox.add(() -> {});
-        thread.join(CLOSE_PATIENCE_MS);
+        thread.join(CLOSE_TIMEOUT_MS);
         metrics.close();
-        markerLink.close();
+        markerSender.close();
         verifier.close();
         log.close();
     }

@@ -4,17 +4,17 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What follows from a {@link TransactionOperation}. */
+/** The result of evaluating a {@link TransactionOperation}. */
 sealed interface TransactionDecision {
-    /** It is answered at once. CONCURRENT_TRANSACTIONS means that it may succeed a moment later. */
-    record Answer(Errors error) implements TransactionDecision {}
+    /** Respond immediately. CONCURRENT_TRANSACTIONS means that the operation may succeed a moment later. */
+    record Respond(Errors error) implements TransactionDecision {}
 
-    /** It succeeds when this is replicated. Empty: the id is deleted. */
+    /** Write the next state, and succeed once it is replicated. An empty state deletes the id. */
     record Write(Optional<TransactionMetadata> next) implements TransactionDecision {}
 
-    /** The open transaction is aborted; then the request is tried again. */
+    /** Abort the open transaction, then retry the operation. */
     record AbortFirst(TransactionMetadata aborted) implements TransactionDecision {}
 
-    /** It is tried again with a new producer id. */
+    /** Retry the operation with a new producer id. */
     record NeedProducerId(LongFunction<TransactionOperation> next) implements TransactionDecision {}
 }

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
-/** What the coordinator shows by JMX, from its creation until it is closed. */
+/** The coordinator's JMX metrics, registered from its creation until it is closed. */
 final class TransactionMetrics implements AutoCloseable {
     private final KafkaMetricsGroup group =
             new KafkaMetricsGroup("kafka.coordinator.transaction", "TransactionCoordinator");

@@ -8,20 +8,20 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
 /**
- * What a client, or the coordinator itself, wants of one transactional id, with the rules for it. Pure: the time comes
- * as an argument.
+ * An operation of a client, or of the coordinator itself, on one transactional id, with its rules. Pure: the time is an
+ * argument.
  */
 sealed interface TransactionOperation {
 
-    /** @param known what is replicated of the id; empty if the coordinator does not know it */
+    /** @param known the id's replicated state; empty if the coordinator does not know it */
     TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs);
 
-    /** Why it is refused already while something else is being written for the id. */
+    /** The error that can be returned without waiting for another write to the id. */
     default Optional<Errors> refusal(Optional<TransactionMetadata> known) {
         return Optional.empty();
     }
 
-    /** Why this producer has no say in a transaction. */
+    /** The error for a producer that does not own the id. */
     static Optional<Errors> refusalOf(ProducerIdAndEpoch producer, Optional<TransactionMetadata> known) {
         if (known.isEmpty() || known.get().producer().producerId != producer.producerId) {
             return Optional.of(Errors.INVALID_PRODUCER_ID_MAPPING);
@@ -43,12 +43,13 @@ sealed interface TransactionOperation {
     /**
      * Gives a producer the id, and fences all that had it. An open transaction of theirs is aborted.
      *
-     * @param expected the producer that asks, if it goes on after an error (KIP-360): it may not fence a later one
-     * @param newId a producer id that nobody has, if one was needed
+     * @param expected the requesting producer, if it is recovering from an error (KIP-360): it may not fence a later
+     *     one
+     * @param newId an unused producer id, if one was needed
      */
     record InitProducerId(int timeoutMs, Optional<ProducerIdAndEpoch> expected, OptionalLong newId)
             implements TransactionOperation {
-        /** The epoch after it is left for the abort of the last transaction. */
+        /** The highest epoch that a producer gets. The next one is reserved for aborting its last transaction. */
         static final short LAST_EPOCH = Short.MAX_VALUE - 1;
 
         @Override
@@ -60,10 +61,10 @@ sealed interface TransactionOperation {
             boolean repeats = expected.filter(producer -> producer.isValid() && producer.equals(now.previous()))
                     .isPresent();
             if (expected.isPresent() && !repeats && !expected.get().equals(now.producer())) {
-                return new TransactionDecision.Answer(Errors.PRODUCER_FENCED);
+                return new TransactionDecision.Respond(Errors.PRODUCER_FENCED);
             }
             return switch (now.state()) {
-                case PREPARE_COMMIT, PREPARE_ABORT -> new TransactionDecision.Answer(Errors.CONCURRENT_TRANSACTIONS);
+                case PREPARE_COMMIT, PREPARE_ABORT -> new TransactionDecision.Respond(Errors.CONCURRENT_TRANSACTIONS);
                 case ONGOING -> new TransactionDecision.AbortFirst(now.fenced(nowMs));
                 case EMPTY, COMPLETE_COMMIT, COMPLETE_ABORT ->
                     repeats ? write(now.producer(), now.previous(), nowMs) : next(now.producer(), nowMs);
@@ -101,16 +102,16 @@ sealed interface TransactionOperation {
         public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             Optional<Errors> refusal = refusal(known);
             if (refusal.isPresent()) {
-                return new TransactionDecision.Answer(refusal.get());
+                return new TransactionDecision.Respond(refusal.get());
             }
             TransactionMetadata now = known.orElseThrow();
             if (now.state().isPrepared()) {
-                return new TransactionDecision.Answer(Errors.CONCURRENT_TRANSACTIONS);
+                return new TransactionDecision.Respond(Errors.CONCURRENT_TRANSACTIONS);
             }
             boolean hasAll =
                     now.state() == TransactionState.ONGOING && now.partitions().containsAll(partitions);
             return hasAll
-                    ? new TransactionDecision.Answer(Errors.NONE)
+                    ? new TransactionDecision.Respond(Errors.NONE)
                     : new TransactionDecision.Write(Optional.of(now.with(partitions, nowMs)));
         }
     }
@@ -126,12 +127,12 @@ sealed interface TransactionOperation {
         public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             Optional<Errors> refusal = refusal(known);
             if (refusal.isPresent()) {
-                return new TransactionDecision.Answer(refusal.get());
+                return new TransactionDecision.Respond(refusal.get());
             }
             TransactionMetadata now = known.orElseThrow();
             return switch (now.state()) {
                 case ONGOING -> new TransactionDecision.Write(Optional.of(now.prepared(commit, nowMs)));
-                case EMPTY -> new TransactionDecision.Answer(Errors.INVALID_TXN_STATE);
+                case EMPTY -> new TransactionDecision.Respond(Errors.INVALID_TXN_STATE);
                 case PREPARE_COMMIT -> ended(commit, Errors.CONCURRENT_TRANSACTIONS);
                 case PREPARE_ABORT -> ended(!commit, Errors.CONCURRENT_TRANSACTIONS);
                 case COMPLETE_COMMIT -> ended(commit, Errors.NONE);
@@ -139,51 +140,51 @@ sealed interface TransactionOperation {
             };
         }
 
-        /** The request may be a retry, whose first answer was lost. */
+        /** The request may be a retry, after the first response was lost. */
         private static TransactionDecision ended(boolean asRequested, Errors then) {
-            return new TransactionDecision.Answer(asRequested ? then : Errors.INVALID_TXN_STATE);
+            return new TransactionDecision.Respond(asRequested ? then : Errors.INVALID_TXN_STATE);
         }
     }
 
     /**
      * Aborts a transaction that has been open for longer than its timeout.
      *
-     * @param overdue the state in which it was found so: a write that was under way may have ended it since
+     * @param overdue the state in which it was selected: a write in flight may have ended it since
      */
     record AbortOverdue(TransactionMetadata overdue) implements TransactionOperation {
         @Override
         public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             return known.filter(overdue::equals)
                     .<TransactionDecision>map(now -> new TransactionDecision.Write(Optional.of(now.fenced(nowMs))))
-                    .orElseGet(() -> new TransactionDecision.Answer(Errors.NONE));
+                    .orElseGet(() -> new TransactionDecision.Respond(Errors.NONE));
         }
     }
 
     /**
-     * Notes that all partitions of an ended transaction have its marker.
+     * Records that all partitions of an ended transaction have its marker.
      *
-     * @param prepared the outcome that was sent: when this comes again, the next transaction may have ended
+     * @param prepared the outcome that was sent: by the time of a retry, the next transaction may have ended
      */
     record Complete(TransactionMetadata prepared) implements TransactionOperation {
         @Override
         public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             return known.filter(prepared::equals)
                     .<TransactionDecision>map(now -> new TransactionDecision.Write(Optional.of(now.completed(nowMs))))
-                    .orElseGet(() -> new TransactionDecision.Answer(Errors.NONE));
+                    .orElseGet(() -> new TransactionDecision.Respond(Errors.NONE));
         }
     }
 
     /**
-     * Deletes an id that nobody has used for long.
+     * Deletes an id that has been unused for transactional.id.expiration.ms.
      *
-     * @param unused the state in which it was found so: a write that was under way may have changed it since
+     * @param unused the state in which it was selected: a write in flight may have changed it since
      */
     record Expire(TransactionMetadata unused) implements TransactionOperation {
         @Override
         public TransactionDecision decide(Optional<TransactionMetadata> known, long nowMs) {
             return known.filter(unused::equals).isPresent()
                     ? new TransactionDecision.Write(Optional.empty())
-                    : new TransactionDecision.Answer(Errors.NONE);
+                    : new TransactionDecision.Respond(Errors.NONE);
         }
     }
 }

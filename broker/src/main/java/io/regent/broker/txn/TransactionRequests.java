@@ -26,7 +26,7 @@ import org.apache.kafka.common.utils.Time;
  */
 public final class TransactionRequests {
     /** States of Apache Kafka's coordinator that are never in the log. */
-    private static final Set<String> PASSING_STATES = Set.of("Dead", "PrepareEpochFence");
+    private static final Set<String> TRANSIENT_STATES = Set.of("Dead", "PrepareEpochFence");
 
     private final TransactionCoordinator coordinator;
     private final int maxTimeoutMs;
@@ -42,7 +42,7 @@ public final class TransactionRequests {
         return coordinator.partitionFor(transactionalId);
     }
 
-    /** @param expected the producer that asks, if it has an id and an epoch already */
+    /** @param expected the requesting producer, if it has an id and an epoch already */
     public CompletableFuture<InitProducerIdResponseData> initProducerId(
             String transactionalId, int timeoutMs, Optional<ProducerIdAndEpoch> expected) {
         if (timeoutMs <= 0 || timeoutMs > maxTimeoutMs) {
@@ -78,11 +78,11 @@ public final class TransactionRequests {
         if (transactionalId == null || transactionalId.isEmpty()) {
             return CompletableFuture.completedFuture(PendingOperation.Outcome.refused(Errors.INVALID_REQUEST));
         }
-        CompletableFuture<PendingOperation.Outcome> answer = new CompletableFuture<>();
-        coordinator.tell(
-                owner -> owner.request(transactionalId, request, answer::complete),
-                () -> answer.complete(PendingOperation.Outcome.refused(Errors.COORDINATOR_NOT_AVAILABLE)));
-        return answer;
+        CompletableFuture<PendingOperation.Outcome> result = new CompletableFuture<>();
+        coordinator.submit(
+                owner -> owner.request(transactionalId, request, result::complete),
+                () -> result.complete(PendingOperation.Outcome.refused(Errors.COORDINATOR_NOT_AVAILABLE)));
+        return result;
     }
 
     /** Whether each of these partitions is in the producer's open transaction (KIP-890). */
@@ -107,7 +107,7 @@ public final class TransactionRequests {
                     new TransactionStateMachine.Found(Errors.INVALID_REQUEST, Optional.empty()));
         }
         CompletableFuture<TransactionStateMachine.Found> found = new CompletableFuture<>();
-        coordinator.tell(
+        coordinator.submit(
                 owner -> found.complete(owner.find(transactionalId)),
                 () -> found.complete(
                         new TransactionStateMachine.Found(Errors.COORDINATOR_NOT_AVAILABLE, Optional.empty())));
@@ -149,7 +149,7 @@ public final class TransactionRequests {
     /** The open transactions that this broker coordinates. */
     public CompletableFuture<List<OpenTransaction>> open() {
         CompletableFuture<List<OpenTransaction>> open = new CompletableFuture<>();
-        coordinator.tell(owner -> open.complete(open(owner.all())), () -> open.complete(List.of()));
+        coordinator.submit(owner -> open.complete(open(owner.all())), () -> open.complete(List.of()));
         return open;
     }
 
@@ -173,7 +173,7 @@ public final class TransactionRequests {
     /** Lists the ids that match all filters of the request; an empty filter matches everything. */
     public CompletableFuture<ListTransactionsResponseData> list(ListTransactionsRequestData request) {
         CompletableFuture<ListTransactionsResponseData> list = new CompletableFuture<>();
-        coordinator.tell(
+        coordinator.submit(
                 owner -> list.complete(
                         owner.isLoading()
                                 ? new ListTransactionsResponseData()
@@ -188,7 +188,7 @@ public final class TransactionRequests {
             ListTransactionsRequestData request, Map<String, TransactionMetadata> all, long nowMs) {
         ListTransactionsResponseData list = new ListTransactionsResponseData();
         for (String name : request.stateFilters()) {
-            if (TransactionState.named(name).isEmpty() && !PASSING_STATES.contains(name)) {
+            if (TransactionState.named(name).isEmpty() && !TRANSIENT_STATES.contains(name)) {
                 list.unknownStateFilters().add(name);
             }
         }

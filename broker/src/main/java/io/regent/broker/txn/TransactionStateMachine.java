@@ -17,33 +17,33 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinates the transactional ids of the partitions that this broker leads: has {@link TransactionOperation} decide,
- * writes what was decided, acts on it when it is replicated, and sends markers.
+ * Coordinates the transactional ids of the partitions that this broker leads: evaluates each {@link
+ * TransactionOperation}, writes the new state, applies it once it is replicated, and sends markers. It also aborts
+ * transactions that time out.
  *
- * <p>Confined to one thread, which tells it what happened, then calls {@link #endTurn}: all that was decided for one
- * partition in a turn is one batch. Nothing is answered, sent or decided anew on grounds of what may still be lost.
+ * <p>Confined to one thread, which passes it a number of events and then calls {@link #flush}, so that the writes to
+ * one partition form one batch. No response, marker or later decision depends on a write that is not replicated yet.
  */
 final class TransactionStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionStateMachine.class);
 
     /**
-     * How long a request waits for the end of what is in its way. Clients that are refused ask again after 20 to 100 ms,
-     * and most transactions have ended before that.
+     * How long an operation waits for a conflicting one to finish. Rejected clients retry after 20 to 100 ms, and most
+     * transactions have ended before that.
      */
-    private static final long PATIENCE_MS = 50;
-    /** Before the end of a transaction that could not be noted is written again. */
+    private static final long CONFLICT_WAIT_MS = 50;
+    /** The delay before retrying a failed write that marks a transaction complete. */
     private static final long RETRY_MS = 100;
 
     private static final long CHECK_WRITES_MS = 1_000;
-    private static final long FIRST_RELOAD_MS = 500;
-    /** So the longest pause between two loads is 32 s. */
-    private static final int MAX_RELOAD_DOUBLINGS = 6;
+    private static final ExponentialBackoff RELOAD_BACKOFF = new ExponentialBackoff(500, 2, 32_000, 0);
 
     /**
      * @param partitions of {@code __transaction_state}
@@ -54,9 +54,9 @@ final class TransactionStateMachine {
             int partitions, long writeTimeoutMs, long idExpirationMs, long abortIntervalMs, long expiryIntervalMs) {}
 
     /**
-     * What is around the coordinator.
+     * The state machine's access to logs, other brokers and clocks.
      *
-     * @param producerIds gives ids that nobody had
+     * @param producerIds supplies unused producer ids
      * @param wallClockMs for the timestamps that are stored
      * @param monotonicMs for all intervals
      * @param thread runs a task in the coordinator's thread
@@ -70,14 +70,14 @@ final class TransactionStateMachine {
             LongSupplier monotonicMs,
             Executor thread) {}
 
-    /** What is known of an id, or why nothing can be said. */
+    /** The state of an id, or the error that prevents the lookup. */
     record Found(Errors error, Optional<TransactionMetadata> metadata) {}
 
     private final Settings settings;
     private final StateLog log;
     private final Supplier<CompletableFuture<Long>> producerIds;
     private final LongSupplier wallClockMs;
-    private final TaskQueue turns;
+    private final TaskQueue tasks;
     private final MarkerOutbox markers;
     private final Map<Integer, StatePartition> led = new TreeMap<>();
     private boolean checksWrites;
@@ -89,10 +89,10 @@ final class TransactionStateMachine {
         this.log = environment.log();
         this.producerIds = environment.producerIds();
         this.wallClockMs = environment.wallClockMs();
-        this.turns = new TaskQueue(environment.monotonicMs(), environment.thread());
-        this.markers = new MarkerOutbox(environment.leaders(), environment.markers(), turns, this::complete);
-        turns.after(settings.abortIntervalMs(), this::abortOverdue);
-        turns.after(settings.expiryIntervalMs(), this::expireIds);
+        this.tasks = new TaskQueue(environment.monotonicMs(), environment.thread());
+        this.markers = new MarkerOutbox(environment.leaders(), environment.markers(), tasks, this::complete);
+        tasks.after(settings.abortIntervalMs(), this::abortOverdue);
+        tasks.after(settings.expiryIntervalMs(), this::expireIds);
     }
 
     int partitionFor(String id) {
@@ -112,21 +112,21 @@ final class TransactionStateMachine {
     }
 
     private void load(StatePartition partition, int failures) {
-        turns.when(log.load(partition.number()), (loaded, failure) -> {
+        tasks.when(log.load(partition.number()), (loaded, failure) -> {
             if (partition.isResigned()) {
                 return;
             }
             if (failure == null) {
-                partition.loaded(loaded, wallClockMs.getAsLong(), turns.nowMs());
+                partition.loaded(loaded, wallClockMs.getAsLong(), tasks.nowMs());
                 return;
             }
-            long pauseMs = FIRST_RELOAD_MS << Math.min(failures, MAX_RELOAD_DOUBLINGS);
+            long delayMs = RELOAD_BACKOFF.backoff(failures);
             LOG.error(
-                    "Could not load the transactions of partition {}, trying again in {} ms",
+                    "Failed to load the transactions of __transaction_state-{}; retrying in {} ms",
                     partition.number(),
-                    pauseMs,
+                    delayMs,
                     failure);
-            turns.after(pauseMs, () -> {
+            tasks.after(delayMs, () -> {
                 if (!partition.isResigned()) {
                     load(partition, failures + 1);
                 }
@@ -147,8 +147,8 @@ final class TransactionStateMachine {
         led.remove(partition);
         current.resign();
         markers.leadersChanged();
-        current.unreplicated().forEach(write -> write.attempt().refuse(Errors.NOT_COORDINATOR));
-        current.ids().forEach(id -> id.takeWaiting().forEach(attempt -> attempt.refuse(Errors.NOT_COORDINATOR)));
+        current.unreplicated().forEach(write -> write.operation().refuse(Errors.NOT_COORDINATOR));
+        current.ids().forEach(id -> id.takeWaiting().forEach(pending -> pending.refuse(Errors.NOT_COORDINATOR)));
     }
 
     /** Leaders of partitions may have changed. */
@@ -156,63 +156,67 @@ final class TransactionStateMachine {
         markers.leadersChanged();
     }
 
-    /** How many transactions were open at the last look for overdue ones. Any thread may ask. */
+    /** How many transactions were open at the last check for timeouts. Any thread may call it. */
     int openTransactions() {
         return openTransactions;
     }
 
-    /** How many partitions of ended transactions have no marker yet. Any thread may ask. */
+    /** How many partitions of ended transactions have no marker yet. Any thread may call it. */
     int unwrittenMarkers() {
         return unwrittenMarkers;
     }
 
-    /** @param reply is called once, in a later turn at the latest */
+    /** @param reply is called exactly once, now or later */
     void request(String id, TransactionOperation request, Consumer<PendingOperation.Outcome> reply) {
         attempt(new PendingOperation(id, request, reply));
     }
 
-    private void attempt(PendingOperation attempt) {
-        if (attempt.isAnswered()) {
+    private void attempt(PendingOperation pending) {
+        if (pending.isComplete()) {
             return;
         }
         try {
-            decide(attempt);
+            decide(pending);
         } catch (RuntimeException e) {
-            LOG.error("Could not decide on {} of transactional id {}", attempt.request(), attempt.id(), e);
-            attempt.refuse(Errors.UNKNOWN_SERVER_ERROR);
+            LOG.error(
+                    "Failed to process {} for transactional id {}; responding with UNKNOWN_SERVER_ERROR",
+                    pending.operation(),
+                    pending.id(),
+                    e);
+            pending.refuse(Errors.UNKNOWN_SERVER_ERROR);
         }
     }
 
-    private void decide(PendingOperation attempt) {
-        StatePartition partition = led.get(partitionFor(attempt.id()));
+    private void decide(PendingOperation pending) {
+        StatePartition partition = led.get(partitionFor(pending.id()));
         Errors unavailable = unavailable(partition);
         if (unavailable != Errors.NONE) {
-            attempt.refuse(unavailable);
+            pending.refuse(unavailable);
             return;
         }
-        Optional<TransactionalId> id = partition.find(attempt.id());
+        Optional<TransactionalId> id = partition.find(pending.id());
         Optional<TransactionMetadata> known = id.flatMap(TransactionalId::current);
         if (id.isPresent() && id.get().isBeingWritten()) {
-            attempt.request().refusal(known).ifPresentOrElse(attempt::refuse, () -> await(attempt, id.get()));
+            pending.operation().refusal(known).ifPresentOrElse(pending::refuse, () -> await(pending, id.get()));
             return;
         }
-        switch (attempt.request().decide(known, wallClockMs.getAsLong())) {
-            case TransactionDecision.Answer answer
-            when answer.error() == Errors.CONCURRENT_TRANSACTIONS -> await(attempt, id.orElseThrow());
-            case TransactionDecision.Answer answer -> attempt.answer(outcome(answer.error(), known));
-            case TransactionDecision.Write write -> write(partition, write.next(), attempt);
+        switch (pending.operation().decide(known, wallClockMs.getAsLong())) {
+            case TransactionDecision.Respond respond
+            when respond.error() == Errors.CONCURRENT_TRANSACTIONS -> await(pending, id.orElseThrow());
+            case TransactionDecision.Respond respond -> pending.complete(outcome(respond.error(), known));
+            case TransactionDecision.Write write -> write(partition, write.next(), pending);
             case TransactionDecision.AbortFirst first -> {
-                PendingOperation abort = new PendingOperation(attempt.id(), attempt.request(), done -> {});
+                PendingOperation abort = new PendingOperation(pending.id(), pending.operation(), done -> {});
                 write(partition, Optional.of(first.aborted()), abort);
-                await(attempt, id.orElseThrow());
+                await(pending, id.orElseThrow());
             }
             case TransactionDecision.NeedProducerId need ->
-                turns.when(producerIds.get(), (producerId, failure) -> {
+                tasks.when(producerIds.get(), (producerId, failure) -> {
                     if (failure == null) {
-                        attempt.changeTo(need.next().apply(producerId));
-                        attempt(attempt);
+                        pending.changeTo(need.next().apply(producerId));
+                        attempt(pending);
                     } else {
-                        attempt.refuse(Errors.forException(failure));
+                        pending.refuse(Errors.forException(failure));
                     }
                 });
         }
@@ -230,31 +234,31 @@ final class TransactionStateMachine {
         return partition.isServing() ? Errors.NONE : Errors.COORDINATOR_LOAD_IN_PROGRESS;
     }
 
-    private void await(PendingOperation attempt, TransactionalId id) {
-        id.await(attempt);
-        if (attempt.beginsToWait()) {
-            turns.after(PATIENCE_MS, attempt::endWait);
+    private void await(PendingOperation pending, TransactionalId id) {
+        id.await(pending);
+        if (pending.startWaiting()) {
+            tasks.after(CONFLICT_WAIT_MS, pending::endWait);
         }
     }
 
-    private void write(StatePartition partition, Optional<TransactionMetadata> next, PendingOperation attempt) {
-        TransactionalId id = partition.findOrAdd(attempt.id());
+    private void write(StatePartition partition, Optional<TransactionMetadata> next, PendingOperation pending) {
+        TransactionalId id = partition.findOrAdd(pending.id());
         requireValid(id, next);
         id.beginWrite();
-        attempt.beginsToBeWritten();
+        pending.markWritten();
         if (!checksWrites) {
             checksWrites = true;
-            turns.after(CHECK_WRITES_MS, this::answerOverdue);
+            tasks.after(CHECK_WRITES_MS, this::timeOutWrites);
         }
         partition.decide(new StatePartition.Write(
                 id,
                 next,
-                attempt,
-                turns.nowMs() + settings.writeTimeoutMs(),
+                pending,
+                tasks.nowMs() + settings.writeTimeoutMs(),
                 StateRecords.record(id.name(), next, wallClockMs.getAsLong())));
     }
 
-    /** A decision that breaks these rules would be in the log for ever, and mislead every later coordinator. */
+    /** A decision that breaks these rules would stay in the log forever, and mislead every later coordinator. */
     private static void requireValid(TransactionalId id, Optional<TransactionMetadata> next) {
         if (id.current().isEmpty() || next.isEmpty()) {
             return;
@@ -265,13 +269,13 @@ final class TransactionStateMachine {
                 && after.producer().epoch < before.producer().epoch;
         if (epochFalls || !after.state().mayFollow(before.state())) {
             throw new IllegalStateException(
-                    "transactional id " + id.name() + " cannot go from " + before + " to " + after);
+                    "Transactional id " + id.name() + " cannot transition from " + before + " to " + after);
         }
     }
 
-    /** Writes what was decided in this turn, acts on what is replicated by now, and sends markers. */
-    void endTurn() {
-        turns.runDue();
+    /** Runs due tasks, appends the queued writes, applies the replicated ones, and sends markers. */
+    void flush() {
+        tasks.runDue();
         boolean changed = true;
         while (changed) {
             changed = false;
@@ -284,9 +288,9 @@ final class TransactionStateMachine {
         unwrittenMarkers = markers.size();
     }
 
-    /** How long nothing is due. */
-    long pauseMs() {
-        return turns.pauseMs();
+    /** The time until the next task is due. */
+    long delayMs() {
+        return tasks.delayMs();
     }
 
     private void append(StatePartition partition) {
@@ -306,16 +310,19 @@ final class TransactionStateMachine {
             try {
                 partition.appended(
                         batch, log.append(partition.number(), MemoryRecords.withRecords(Compression.NONE, records)));
-            } catch (RuntimeException refused) {
-                LOG.debug("Transactions of partition {} could not be written", partition.number(), refused);
-                Errors error = errorOf(refused);
+            } catch (RuntimeException failure) {
+                LOG.debug(
+                        "Failed to append to __transaction_state-{}; failing the affected requests",
+                        partition.number(),
+                        failure);
+                Errors error = errorOfAppend(failure);
                 batch.forEach(write -> notWritten(partition, write, error));
             }
         }
     }
 
-    private static Errors errorOf(RuntimeException refused) {
-        Errors error = Errors.forException(refused);
+    private static Errors errorOfAppend(RuntimeException failure) {
+        Errors error = Errors.forException(failure);
         return switch (error) {
             case UNKNOWN_TOPIC_OR_PARTITION, NOT_ENOUGH_REPLICAS -> Errors.COORDINATOR_NOT_AVAILABLE;
             case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> Errors.NOT_COORDINATOR;
@@ -324,21 +331,21 @@ final class TransactionStateMachine {
         };
     }
 
-    /** Nothing of it is in the log, so the id stays as it is. */
+    /** The write did not reach the log, so the id stays as it is. */
     private static void notWritten(StatePartition partition, StatePartition.Write write, Errors error) {
         TransactionalId id = write.id();
         id.cancelWrite();
         partition.removeIfUnknown(id);
-        write.attempt().refuse(error);
-        id.takeWaiting().forEach(attempt -> attempt.refuse(error));
+        write.operation().refuse(error);
+        id.takeWaiting().forEach(pending -> pending.refuse(error));
     }
 
-    /** Acts on what is replicated. @return whether anything is */
+    /** Applies what is replicated, and returns whether there was anything to apply. */
     private boolean advance(StatePartition partition) {
         if (partition.mayServe(log)) {
             partition.serve();
             LOG.info(
-                    "Coordinating {} transactional ids of partition {} in epoch {}",
+                    "Coordinating {} transactional ids of __transaction_state-{} in epoch {}",
                     partition.ids().size(),
                     partition.number(),
                     partition.leaderEpoch());
@@ -352,9 +359,9 @@ final class TransactionStateMachine {
 
     private void replicated(StatePartition partition, StatePartition.Write write) {
         TransactionalId id = write.id();
-        id.endWrite(write.next(), turns.nowMs());
+        id.endWrite(write.next(), tasks.nowMs());
         partition.removeIfUnknown(id);
-        write.attempt().answer(outcome(Errors.NONE, write.next()));
+        write.operation().complete(outcome(Errors.NONE, write.next()));
         sendMarkers(partition, id);
         id.takeWaiting().forEach(this::attempt);
     }
@@ -371,39 +378,42 @@ final class TransactionStateMachine {
         }
         request(id, new TransactionOperation.Complete(prepared), done -> {
             if (done.error() != Errors.NONE) {
-                turns.after(RETRY_MS, () -> complete(partition, id, prepared));
+                tasks.after(RETRY_MS, () -> complete(partition, id, prepared));
             }
         });
     }
 
     private void abortOverdue() {
-        turns.after(settings.abortIntervalMs(), this::abortOverdue);
-        long nowMs = turns.nowMs();
-        openTransactions = idsThat(TransactionalId::isOngoing).size();
-        idsThat(id -> id.isOverdue(nowMs)).forEach(this::abort);
+        tasks.after(settings.abortIntervalMs(), this::abortOverdue);
+        long nowMs = tasks.nowMs();
+        openTransactions = idsMatching(TransactionalId::isOngoing).size();
+        idsMatching(id -> id.isOverdue(nowMs)).forEach(this::abort);
     }
 
     private void abort(String id, TransactionMetadata overdue) {
         request(id, new TransactionOperation.AbortOverdue(overdue), done -> {
             if (done.error() != Errors.NONE) {
-                LOG.debug("Could not abort the transaction of {} yet: {}", id, done.error());
+                LOG.debug(
+                        "Failed to abort the timed-out transaction of {}: {}. Retrying at the next check.",
+                        id,
+                        done.error());
             } else if (!done.producer().equals(overdue.producer())) {
-                LOG.info("Aborted the transaction of {}, which took longer than its timeout", id);
+                LOG.info("Aborted the transaction of {} because it timed out", id);
             }
         });
     }
 
     private void expireIds() {
-        turns.after(settings.expiryIntervalMs(), this::expireIds);
-        long nowMs = turns.nowMs();
-        idsThat(id -> id.isUnusedFor(settings.idExpirationMs(), nowMs))
+        tasks.after(settings.expiryIntervalMs(), this::expireIds);
+        long nowMs = tasks.nowMs();
+        idsMatching(id -> id.isUnusedFor(settings.idExpirationMs(), nowMs))
                 .forEach((id, unused) -> request(
                         id,
                         new TransactionOperation.Expire(unused),
                         done -> LOG.debug("Expiry of transactional id {}: {}", id, done.error())));
     }
 
-    private Map<String, TransactionMetadata> idsThat(Predicate<TransactionalId> condition) {
+    private Map<String, TransactionMetadata> idsMatching(Predicate<TransactionalId> condition) {
         Map<String, TransactionMetadata> states = new LinkedHashMap<>();
         for (StatePartition partition : led.values()) {
             if (partition.isServing()) {
@@ -415,19 +425,23 @@ final class TransactionStateMachine {
         return states;
     }
 
-    /** The writes stay: they may still be replicated, and until that is clear nothing else is decided for their ids. */
-    private void answerOverdue() {
+    /**
+     * Fails the requests of overdue writes. The writes may still be replicated, so their ids stay blocked until then.
+     */
+    private void timeOutWrites() {
         checksWrites = led.values().stream()
                 .anyMatch(partition -> !partition.unreplicated().isEmpty());
         if (checksWrites) {
-            turns.after(CHECK_WRITES_MS, this::answerOverdue);
+            tasks.after(CHECK_WRITES_MS, this::timeOutWrites);
         }
         for (StatePartition partition : led.values()) {
-            partition.overdue(turns.nowMs()).forEach(write -> write.attempt().refuse(Errors.COORDINATOR_NOT_AVAILABLE));
+            partition
+                    .overdue(tasks.nowMs())
+                    .forEach(write -> write.operation().refuse(Errors.COORDINATOR_NOT_AVAILABLE));
         }
     }
 
-    /** What is replicated of an id. */
+    /** The replicated state of an id. */
     Found find(String id) {
         StatePartition partition = led.get(partitionFor(id));
         Errors unavailable = unavailable(partition);
@@ -436,12 +450,12 @@ final class TransactionStateMachine {
                 : new Found(unavailable, Optional.empty());
     }
 
-    /** Whether the ids of some partition are not known yet. */
+    /** Whether any partition is still loading. */
     boolean isLoading() {
         return led.values().stream().anyMatch(partition -> !partition.isServing());
     }
 
-    /** What is replicated of all ids. */
+    /** The replicated state of all ids. */
     Map<String, TransactionMetadata> all() {
         Map<String, TransactionMetadata> all = new HashMap<>();
         led.values()
@@ -450,7 +464,7 @@ final class TransactionStateMachine {
         return all;
     }
 
-    /** Answers all that wait. */
+    /** Fails all pending operations. */
     void close() {
         for (int partition : List.copyOf(led.keySet())) {
             resigned(partition, OptionalInt.empty());

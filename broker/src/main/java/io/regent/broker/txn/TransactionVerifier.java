@@ -22,7 +22,7 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
  * Makes sure, before transactional records enter a log, that their transaction's coordinator knows of the partition
- * (KIP-890). Otherwise nobody would end the transaction there, and readers of committed records would wait for ever.
+ * (KIP-890). Otherwise nobody would end the transaction there, and readers of committed records would wait forever.
  *
  * <p>Any thread may call it; no call blocks.
  */
@@ -47,10 +47,10 @@ public final class TransactionVerifier implements AutoCloseable {
     private final PartitionRegistry partitions;
     private final MetadataCache metadata;
     private final TransactionRequests coordinated;
-    private final AsyncSender link;
-    private final RemoteVerifier others;
+    private final AsyncSender sender;
+    private final RemoteVerifier remote;
 
-    /** @param timeoutMs for an answer of another broker */
+    /** @param timeoutMs for a response from another broker */
     TransactionVerifier(
             TransactionCoordinator.Environment environment, TransactionRequests coordinated, int timeoutMs) {
         this.brokerId = environment.brokerId();
@@ -58,12 +58,13 @@ public final class TransactionVerifier implements AutoCloseable {
         this.partitions = environment.replicas().partitions();
         this.metadata = environment.metadata();
         this.coordinated = coordinated;
-        this.link = new AsyncSender("broker-" + brokerId + "-transaction-verification", interBrokerListener, timeoutMs);
-        this.others = new RemoteVerifier(link::send);
+        this.sender =
+                new AsyncSender("broker-" + brokerId + "-transaction-verification", interBrokerListener, timeoutMs);
+        this.remote = new RemoteVerifier(sender::send);
     }
 
     void start() {
-        metadata.addListener((now, deleted) -> others.refuseMoved(this::coordinatorOf));
+        metadata.addListener((now, deleted) -> remote.failMoved(this::coordinatorOf));
     }
 
     /**
@@ -115,10 +116,10 @@ public final class TransactionVerifier implements AutoCloseable {
                     .collect(Collectors.toMap(partition -> partition, partition -> Errors.COORDINATOR_NOT_AVAILABLE)));
         }
         CompletableFuture<Map<TopicPartition, Errors>> errors =
-                others.ask(coordinator.get(), transactionalId, producer, unknown);
+                remote.verify(coordinator.get(), transactionalId, producer, unknown);
         if (!coordinatorOf(transactionalId).equals(coordinator)) {
             // The listener may have run before this verification was queued.
-            others.refuseMoved(this::coordinatorOf);
+            remote.failMoved(this::coordinatorOf);
         }
         return errors;
     }
@@ -137,6 +138,6 @@ public final class TransactionVerifier implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        link.close();
+        sender.close();
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One transactional id on its coordinator: what is replicated of it, whether something is being written, and who waits
- * for that. Confined to the coordinator's thread.
+ * One transactional id on its coordinator: its replicated state, whether a write is in flight, and the operations that
+ * wait for that write. Confined to the coordinator's thread.
  *
  * <p>Its ages are measured on the monotonic clock. The timestamps of its state are wall-clock time, and count only at a load.
  */
@@ -50,7 +50,7 @@ final class TransactionalId {
 
     void beginWrite() {
         if (beingWritten) {
-            throw new IllegalStateException("two writes at once for transactional id " + name);
+            throw new IllegalStateException("A write is already in flight for transactional id " + name);
         }
         beingWritten = true;
     }
@@ -80,19 +80,19 @@ final class TransactionalId {
         return isOngoing() && monotonicMs - startedAtMs > current.orElseThrow().timeoutMs();
     }
 
-    /** Whether it has had no transaction, and no other change, for so long. */
+    /** Whether it has had no transaction, and no other change, for the given duration. */
     boolean isUnusedFor(long durationMs, long monotonicMs) {
         return !isOngoing()
                 && current.filter(state -> !state.state().isPrepared()).isPresent()
                 && monotonicMs - updatedAtMs >= durationMs;
     }
 
-    void await(PendingOperation attempt) {
-        waiting.removeIf(PendingOperation::isAnswered);
-        waiting.add(attempt);
+    void await(PendingOperation operation) {
+        waiting.removeIf(PendingOperation::isComplete);
+        waiting.add(operation);
     }
 
-    /** Those that waited for a change, oldest first. */
+    /** Removes and returns the waiting operations, oldest first. */
     List<PendingOperation> takeWaiting() {
         List<PendingOperation> all = waiting;
         waiting = new ArrayList<>(0);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.junit.jupiter.api.AutoClose;
@@ -26,7 +27,7 @@ class AsyncSenderTest {
     private final FakePeer peer = new FakePeer(2);
 
     @AutoClose
-    private final AsyncSender link = new AsyncSender("test", TestBroker.LISTENER, TIMEOUT_MS);
+    private final AsyncSender sender = new AsyncSender("test", TestBroker.LISTENER, TIMEOUT_MS);
 
     @Test
     void aHostNameThatIsSlowToResolveDelaysNoOtherBroker() {
@@ -66,13 +67,38 @@ class AsyncSenderTest {
     }
 
     @Test
+    void aHostThatCannotBeResolvedFailsTheRequestBeforeItsTimeout() {
+        // A malformed literal is rejected without a DNS query.
+        assertThat(send(new Node(3, "[malformed]", 9092)))
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withCauseInstanceOf(IOException.class);
+    }
+
+    @Test
+    void anUnsupportedRequestLeavesTheConnectionOpen() {
+        CompletableFuture<AbstractResponse> first = send(peer.node());
+        CompletableFuture<AbstractResponse> unsupported =
+                sender.send(peer.node(), new WriteTxnMarkersRequest.Builder(Short.MAX_VALUE, List.of()));
+        CompletableFuture<AbstractResponse> next = send(peer.node());
+
+        assertThat(unsupported)
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withCauseInstanceOf(UnsupportedVersionException.class);
+        assertThat(List.of(first, next))
+                .allSatisfy(response -> assertThat(response).succeedsWithin(SOON));
+        assertThat(peer.received.getFirst().isConnected()).isTrue();
+    }
+
+    @Test
     void closingFailsAllRequests() throws Exception {
         peer.hold();
         CompletableFuture<AbstractResponse> inFlight = send(peer.node());
         CompletableFuture<AbstractResponse> queued = send(peer.node());
         await().atMost(SOON).until(() -> peer.received.size() == 1);
 
-        link.close();
+        sender.close();
 
         assertThat(List.of(inFlight, queued, send(peer.node())))
                 .allSatisfy(response -> assertThat(response)
@@ -82,6 +108,6 @@ class AsyncSenderTest {
     }
 
     private CompletableFuture<AbstractResponse> send(Node to) {
-        return link.send(to, new WriteTxnMarkersRequest.Builder((short) 1, List.of()));
+        return sender.send(to, new WriteTxnMarkersRequest.Builder((short) 1, List.of()));
     }
 }

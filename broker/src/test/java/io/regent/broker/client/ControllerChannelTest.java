@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 
 class ControllerChannelTest {
     private static final ListenerName LISTENER = new ListenerName("PLAINTEXT");
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Uuid ORDERS = Uuid.randomUuid();
 
     private final List<RequestServer> servers = new ArrayList<>();
@@ -136,11 +136,11 @@ class ControllerChannelTest {
         List<Request> arrived = new CopyOnWriteArrayList<>();
         controller = Optional.of(broker(2, arrived::add));
         var first = sender.alter(proposal(0, 1));
-        await().atMost(PATIENCE).until(() -> arrived.size() == 1);
+        await().atMost(TIMEOUT).until(() -> arrived.size() == 1);
         var second = sender.alter(proposal(1, 1));
         var third = sender.alter(proposal(2, 1));
         agree(arrived.get(0));
-        await().atMost(PATIENCE).until(() -> arrived.size() == 2);
+        await().atMost(TIMEOUT).until(() -> arrived.size() == 2);
         agree(arrived.get(1));
 
         assertThat(get(first).partitionEpoch()).isEqualTo(10);
@@ -184,7 +184,7 @@ class ControllerChannelTest {
         List<Request> hung = new CopyOnWriteArrayList<>();
         controller = Optional.of(broker(2, hung::add));
         var answer = sender.alter(proposal(0, 1));
-        await().atMost(PATIENCE).until(() -> hung.size() == 1);
+        await().atMost(TIMEOUT).until(() -> hung.size() == 1);
 
         controller = Optional.of(broker(3, ControllerChannelTest::agree));
         channel.controllerChanged();

@@ -227,7 +227,7 @@ final class SteppedGroups implements AutoCloseable {
         var unused = groups.change(shard -> shard.classicGroupJoin(context(ApiKeys.JOIN_GROUP), request, response))
                 .exceptionally(failure -> {
                     response.complete(new JoinGroupResponseData()
-                            .setErrorCode(GroupErrors.of("A join", failure).code()));
+                            .setErrorCode(GroupErrors.of("JoinGroup", failure).code()));
                     return null;
                 });
         // group.initial.rebalance.delay.ms
@@ -267,7 +267,7 @@ final class SteppedGroups implements AutoCloseable {
                         .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(partition))));
         return now(errorOf(
                 groups.deleteOffsets(context(ApiKeys.OFFSET_DELETE), request),
-                failure -> GroupErrors.of("A deletion of offsets", failure)));
+                failure -> GroupErrors.of("OffsetDelete", failure)));
     }
 
     void deletePartition(int partition) {

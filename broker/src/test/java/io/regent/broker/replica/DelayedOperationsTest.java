@@ -57,7 +57,7 @@ class DelayedOperationsTest {
         }
 
         @Override
-        protected String answer() {
+        protected String buildResult() {
             return satisfied.get() ? "satisfied" : "ended";
         }
     }
@@ -101,7 +101,7 @@ class DelayedOperationsTest {
             }
 
             @Override
-            protected String answer() {
+            protected String buildResult() {
                 fail();
                 return "";
             }

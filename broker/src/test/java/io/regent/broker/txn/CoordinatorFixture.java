@@ -26,7 +26,7 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
  * __transaction_state}. One thread.
  */
 final class CoordinatorFixture implements StateLog, PartitionLeaders {
-    static final int PATIENCE_MS = 50;
+    static final int CONFLICT_WAIT_MS = 50;
     static final int WRITE_TIMEOUT_MS = 1_000;
     static final int ABORT_INTERVAL_MS = 10_000;
     static final int EXPIRATION_MS = 3_600_000;
@@ -201,10 +201,10 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     }
 
     private void turn() {
-        coordinator.endTurn();
+        coordinator.flush();
         while (!tasks.isEmpty()) {
             tasks.remove().run();
-            coordinator.endTurn();
+            coordinator.flush();
         }
     }
 

@@ -106,9 +106,9 @@ class RemoteVerifierTest {
         CompletableFuture<Map<TopicPartition, Errors>> inFlight = ask(PRODUCER, ORDERS);
         CompletableFuture<Map<TopicPartition, Errors>> behind = ask(PRODUCER, STOCK);
 
-        link.refuseMoved(id -> Optional.of(COORDINATOR));
+        link.failMoved(id -> Optional.of(COORDINATOR));
         assertThat(inFlight).isNotDone();
-        link.refuseMoved(id -> Optional.empty());
+        link.failMoved(id -> Optional.empty());
 
         assertThat(inFlight).isCompletedWithValue(Map.of(ORDERS, Errors.NOT_COORDINATOR));
         assertThat(behind).isCompletedWithValue(Map.of(STOCK, Errors.NOT_COORDINATOR));
@@ -119,9 +119,10 @@ class RemoteVerifierTest {
     @Test
     void anIdWhoseCoordinatorStaysIsVerifiedAfterAnotherHasMoved() {
         var unused = ask(PRODUCER, ORDERS);
-        CompletableFuture<Map<TopicPartition, Errors>> stays = link.ask(COORDINATOR, "stays", PRODUCER, Set.of(STOCK));
+        CompletableFuture<Map<TopicPartition, Errors>> stays =
+                link.verify(COORDINATOR, "stays", PRODUCER, Set.of(STOCK));
 
-        link.refuseMoved(id -> Optional.of(COORDINATOR).filter(same -> id.equals("stays")));
+        link.failMoved(id -> Optional.of(COORDINATOR).filter(same -> id.equals("stays")));
         sent.get(1).answer(Errors.NONE);
 
         assertThat(stays).isCompletedWithValue(Map.of(STOCK, Errors.NONE));
@@ -130,7 +131,7 @@ class RemoteVerifierTest {
     @Test
     void aResponseIsConvertedOnceHoweverManyTransactionsItHas() {
         for (int number = 0; number < 100; number++) {
-            var unused = link.ask(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS));
+            var unused = link.verify(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS));
         }
         sent.get(0).answer(Errors.NONE);
         AtomicInteger conversions = new AtomicInteger();
@@ -150,7 +151,7 @@ class RemoteVerifierTest {
     void onlySoManyVerificationsWaitForACoordinatorThatHangs() {
         var unused = ask(PRODUCER, ORDERS);
         List<CompletableFuture<Map<TopicPartition, Errors>>> waiting = IntStream.range(0, RemoteVerifier.MAX_WAITING)
-                .mapToObj(number -> link.ask(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS)))
+                .mapToObj(number -> link.verify(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS)))
                 .toList();
 
         assertThat(ask(PRODUCER, STOCK)).isCompletedWithValue(Map.of(STOCK, Errors.COORDINATOR_NOT_AVAILABLE));
@@ -162,6 +163,6 @@ class RemoteVerifierTest {
     }
 
     private CompletableFuture<Map<TopicPartition, Errors>> ask(ProducerIdAndEpoch producer, TopicPartition partition) {
-        return link.ask(COORDINATOR, "transfer", producer, Set.of(partition));
+        return link.verify(COORDINATOR, "transfer", producer, Set.of(partition));
     }
 }

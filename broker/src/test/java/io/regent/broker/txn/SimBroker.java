@@ -85,8 +85,8 @@ final class SimBroker implements StateLog, PartitionLeaders {
             world.events.within(2, () -> {
                 turnIsDue = false;
                 if (alive && now == life) {
-                    coordinator.endTurn();
-                    long pauseMs = Math.min(coordinator.pauseMs(), 1_000);
+                    coordinator.flush();
+                    long pauseMs = Math.min(coordinator.delayMs(), 1_000);
                     world.events.after(Math.max(1, pauseMs), () -> {
                         if (now == life) {
                             wake();

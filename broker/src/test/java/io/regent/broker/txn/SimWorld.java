@@ -314,7 +314,7 @@ final class SimWorld {
             boolean answerLost = busy && events.chance(10);
             events.within(5, () -> {
                 if (answerLost) {
-                    answer.completeExceptionally(new IOException("the connection broke before the answer"));
+                    answer.completeExceptionally(new IOException("the connection broke before the response"));
                 } else {
                     answer.complete(errors);
                 }

@@ -163,7 +163,7 @@ class TransactionOperationTest {
 
     private static String describe(TransactionDecision decision) {
         return switch (decision) {
-            case TransactionDecision.Answer answer -> answer.error().name();
+            case TransactionDecision.Respond answer -> answer.error().name();
             case TransactionDecision.Write write ->
                 write.next()
                         .map(next -> next.state() + " epoch " + next.producer().epoch)

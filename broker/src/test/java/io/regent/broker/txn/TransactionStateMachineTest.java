@@ -153,7 +153,7 @@ class TransactionStateMachineTest {
         coordinator.serve("transfer", new TransactionOperation.EndTransaction(producer, true));
         TransactionOperation next = new TransactionOperation.AddPartitions(producer, Set.of(ORDERS));
         CompletableFuture<PendingOperation.Outcome> patient = coordinator.request("transfer", next);
-        coordinator.pass(CoordinatorFixture.PATIENCE_MS);
+        coordinator.pass(CoordinatorFixture.CONFLICT_WAIT_MS);
         assertThat(errorOf(patient)).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
 
         CompletableFuture<PendingOperation.Outcome> begun = coordinator.request("transfer", next);
@@ -174,7 +174,7 @@ class TransactionStateMachineTest {
         coordinator.answerMarkers(Errors.NONE);
         coordinator.replicate();
 
-        coordinator.pass(CoordinatorFixture.PATIENCE_MS);
+        coordinator.pass(CoordinatorFixture.CONFLICT_WAIT_MS);
         assertThat(successor).isNotDone();
         coordinator.replicate();
 

@@ -29,8 +29,8 @@ import org.slf4j.event.Level;
 
 /**
  * Sends ISR changes to the controller: one request at a time, with all changes that were proposed while the previous
- * one was in flight. Any thread may propose; it never blocks. A proposal stays until a controller has answered it, or a
- * newer one of the same partition takes its place, so there is at most one waiting for each partition led here.
+ * one was in flight. Any thread may propose; it never blocks. A proposal stays until a controller has responded to it,
+ * or a newer one of the same partition takes its place, so there is at most one waiting for each partition led here.
  */
 public final class AlterPartitionSender implements AlterPartitionChannel {
     private static final Logger LOG = LoggerFactory.getLogger(AlterPartitionSender.class);
@@ -38,8 +38,8 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
     /** Keeps a request well below socket.request.max.bytes; the rest goes with the next. */
     private static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
 
-    /** Before a request is sent again that a controller refused as a whole, or answered in part. */
-    private static final ExponentialBackoff PAUSES = new ExponentialBackoff(50, 2, 1_000, 0);
+    /** The back-off after the controller rejected a whole request, or left partitions out of its response. */
+    private static final ExponentialBackoff RETRY_BACKOFF = new ExponentialBackoff(50, 2, 1_000, 0);
 
     private final int brokerId;
     private final LongSupplier brokerEpoch;
@@ -70,14 +70,14 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
             replaced = waiting.put(item.partition(), item);
         }
         if (replaced != null) {
-            replaced.result.completeExceptionally(new OperationNotAttemptedException(
-                    "A newer ISR change of " + item.partition() + " took its place"));
+            replaced.result.completeExceptionally(
+                    new OperationNotAttemptedException("Superseded by a newer ISR change of " + item.partition()));
         }
         sendNext();
         return item.result;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // whatever comes of it goes to answered()
+    @SuppressWarnings("FutureReturnValueIgnored") // onResponse() handles every outcome
     private void sendNext() {
         List<Item> batch;
         synchronized (this) {
@@ -93,16 +93,16 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
             AlterPartitionRequest.Builder request = request(batch, names);
             channel.send(request, Long.MAX_VALUE)
                     .whenComplete((response, failure) ->
-                            retryOnError(batch, () -> answered(batch, names, response, failure)));
+                            retryOnError(batch, () -> onResponse(batch, names, response, failure)));
         });
     }
 
-    /** After any error, such as a malformed answer, changes without a result are sent again. */
+    /** After any error, such as a malformed response, changes without a result are sent again. */
     private void retryOnError(List<Item> batch, Runnable step) {
         try {
             step.run();
         } catch (Throwable e) {
-            LOG.error("ISR changes of {} partitions failed, trying again", batch.size(), e);
+            LOG.error("AlterPartition for {} partitions failed; retrying", batch.size(), e);
             retry(batch);
         }
     }
@@ -110,7 +110,7 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
     /** Sends the changes of a batch that have no result yet again, after a pause. */
     private void retry(List<Item> batch) {
         putBack(batch.stream().filter(item -> !item.result.isDone()).toList());
-        long pauseMs = PAUSES.backoff(failures.getAndIncrement());
+        long pauseMs = RETRY_BACKOFF.backoff(failures.getAndIncrement());
         CompletableFuture.delayedExecutor(pauseMs, TimeUnit.MILLISECONDS).execute(this::proceed);
     }
 
@@ -150,7 +150,7 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
                         .toList());
     }
 
-    private void answered(List<Item> batch, Map<Uuid, String> names, ClientResponse response, Throwable failure) {
+    private void onResponse(List<Item> batch, Map<Uuid, String> names, ClientResponse response, Throwable failure) {
         if (failure != null) {
             batch.forEach(item -> item.result.completeExceptionally(failure));
             proceed();
@@ -160,7 +160,10 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
         Errors error = Errors.forCode(data.errorCode());
         if (error != Errors.NONE) {
             LOG.atLevel(failures.get() == 0 ? Level.WARN : Level.DEBUG)
-                    .log("The controller refused ISR changes of {} partitions, trying again: {}", batch.size(), error);
+                    .log(
+                            "The controller rejected AlterPartition for {} partitions: {}. Retrying.",
+                            batch.size(),
+                            error);
             retry(batch);
             return;
         }
@@ -185,20 +188,20 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
         return all;
     }
 
-    private void settle(List<Item> batch, Map<TopicPartition, AlterPartitionResponseData.PartitionData> answers) {
+    private void settle(List<Item> batch, Map<TopicPartition, AlterPartitionResponseData.PartitionData> results) {
         for (Item item : batch) {
-            AlterPartitionResponseData.PartitionData answer = answers.get(item.partition());
-            if (answer == null) {
-                LOG.warn("The controller's answer left {} out; sending it again", item.partition());
-            } else if (answer.errorCode() != Errors.NONE.code()) {
+            AlterPartitionResponseData.PartitionData result = results.get(item.partition());
+            if (result == null) {
+                LOG.warn("The AlterPartition response omits {}; retrying its ISR change", item.partition());
+            } else if (result.errorCode() != Errors.NONE.code()) {
                 item.result.completeExceptionally(
-                        Errors.forCode(answer.errorCode()).exception());
+                        Errors.forCode(result.errorCode()).exception());
             } else {
                 item.result.complete(new Confirmed(
-                        answer.leaderId(),
-                        answer.leaderEpoch(),
-                        answer.partitionEpoch(),
-                        ImmutableSet.copyOf(answer.isr())));
+                        result.leaderId(),
+                        result.leaderEpoch(),
+                        result.partitionEpoch(),
+                        ImmutableSet.copyOf(result.isr())));
             }
         }
     }
@@ -207,8 +210,8 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
         for (Item item : items) {
             Item newer = waiting.putIfAbsent(item.partition(), item);
             if (newer != null) {
-                item.result.completeExceptionally(new OperationNotAttemptedException(
-                        "A newer ISR change of " + item.partition() + " took its place"));
+                item.result.completeExceptionally(
+                        new OperationNotAttemptedException("Superseded by a newer ISR change of " + item.partition()));
             }
         }
     }

@@ -80,8 +80,8 @@ final class ControlRequestProcessor {
     }
 
     /**
-     * From now on this broker does not follow where the controller has taken it out of the ISR. If it went on to fetch, the leader
-     * would take it for one that is about to join, and writes would wait for it while it ends.
+     * Stops this broker from following partitions whose ISR the controller removes it from. If it kept fetching, the
+     * leader would expect it to rejoin, and writes would wait for it while it shuts down.
      */
     synchronized void prepareShutdown() {
         shuttingDown = true;
@@ -104,7 +104,7 @@ final class ControlRequestProcessor {
                 .forEach(partition ->
                         listeners.resigned(partition.topicPartition(), OptionalInt.of(partition.leaderEpoch())));
         LOG.info(
-                "LeaderAndIsr of controller {} epoch {}: {} partitions, {} now led here, {} now followed",
+                "Handled LeaderAndIsr from controller {} epoch {} for {} partitions: became leader of {} and follower of {}",
                 request.controllerId(),
                 request.controllerEpoch(),
                 round.errors.size(),
@@ -114,14 +114,14 @@ final class ControlRequestProcessor {
     }
 
     /**
-     * An unexpected failure is answered with KAFKA_STORAGE_ERROR, upon which the controller elects another leader. The
+     * An unexpected failure is reported as KAFKA_STORAGE_ERROR, upon which the controller elects another leader. The
      * replica neither leads nor follows then, and the next request opens its log again.
      */
     private Errors applyGuarded(Round round, TopicPartition topicPartition, LeaderAndIsrPartitionState state) {
         try {
             return applyOne(round, topicPartition, state);
         } catch (Throwable e) {
-            LOG.error("{} could not take the role of {}", topicPartition, state, e);
+            LOG.error("Failed to apply LeaderAndIsr to {}: {}", topicPartition, state, e);
             partitions.remove(topicPartition).ifPresent(Partition::markOffline);
             removal.resigned(topicPartition, OptionalInt.empty());
             return Errors.KAFKA_STORAGE_ERROR;
@@ -142,7 +142,7 @@ final class ControlRequestProcessor {
         if (wantedId.isPresent() && ownId.isPresent() && !wantedId.equals(ownId)) {
             if (!strays.isOfFormerTopic(state, ownId.get())) {
                 LOG.error(
-                        "Ignored {}: its topic id is {}, the log here belongs to {}",
+                        "Ignored {}: its topic id is {}, but the local log has topic id {}",
                         state,
                         wantedId.get(),
                         ownId.get());
@@ -185,7 +185,7 @@ final class ControlRequestProcessor {
         // A new controller sends all states at the end of its takeover, also those that it sent a moment ago.
         LOG.atLevel(repeated ? Level.DEBUG : Level.INFO)
                 .log(
-                        "Ignored {}: {} is in leader epoch {} and partition epoch {}",
+                        "Ignored {}: {} is already at leader epoch {} and partition epoch {}",
                         state,
                         partition.topicPartition(),
                         partition.leaderEpoch(),
@@ -209,7 +209,7 @@ final class ControlRequestProcessor {
             moves.resume(topicPartition);
             return Errors.NONE;
         } catch (ApiException e) {
-            LOG.error("{} could not take the role of {}", topicPartition, state, e);
+            LOG.error("Failed to apply LeaderAndIsr to {}: {}", topicPartition, state, e);
             Errors error = Errors.forException(e);
             if (error == Errors.KAFKA_STORAGE_ERROR) {
                 partitions.markOffline(topicPartition);
@@ -278,7 +278,7 @@ final class ControlRequestProcessor {
             context.traffic().retain(partitions.topics());
         }
         LOG.info(
-                "StopReplica of controller {} epoch {}: {} partitions, {} deleted",
+                "Handled StopReplica from controller {} epoch {} for {} partitions: deleted {}",
                 request.controllerId(),
                 request.controllerEpoch(),
                 errors.size(),
@@ -312,7 +312,7 @@ final class ControlRequestProcessor {
         fetchers.remove(found.keySet());
         found.forEach((topicPartition, leaderEpoch) -> {
             LOG.warn(
-                    "{} was moved away, in leader epoch {} at the latest: deleting its log",
+                    "{} was reassigned to other brokers in or before leader epoch {}; deleting its local log",
                     topicPartition,
                     leaderEpoch);
             removal.forget(topicPartition);
@@ -323,7 +323,7 @@ final class ControlRequestProcessor {
 
     /**
      * A log directory failed: its partitions are neither led nor followed here any more, and requests that wait on them
-     * are answered.
+     * are completed.
      */
     synchronized void onLogDirFailure(Collection<TopicPartition> lost) {
         // First of all, so that none of them serves another request.

@@ -26,15 +26,15 @@ final class ControlResponses {
         LeaderAndIsrResponseData data = new LeaderAndIsrResponseData();
         boolean byId = request.version() >= FIRST_LEADER_AND_ISR_WITH_IDS;
         errors.forEach((partition, error) -> {
-            LeaderAndIsrPartitionError answer = new LeaderAndIsrPartitionError()
+            LeaderAndIsrPartitionError result = new LeaderAndIsrPartitionError()
                     .setPartitionIndex(partition.partition())
                     .setErrorCode(error.code());
             if (byId) {
                 topic(data, request.topicIds().getOrDefault(partition.topic(), Uuid.ZERO_UUID))
                         .partitionErrors()
-                        .add(answer);
+                        .add(result);
             } else {
-                data.partitionErrors().add(answer.setTopicName(partition.topic()));
+                data.partitionErrors().add(result.setTopicName(partition.topic()));
             }
         });
         return new LeaderAndIsrResponse(data, request.version());
@@ -51,11 +51,11 @@ final class ControlResponses {
     }
 
     static StopReplicaResponse of(Map<TopicPartition, Errors> errors) {
-        List<StopReplicaPartitionError> answers = new ArrayList<>(errors.size());
-        errors.forEach((partition, error) -> answers.add(new StopReplicaPartitionError()
+        List<StopReplicaPartitionError> results = new ArrayList<>(errors.size());
+        errors.forEach((partition, error) -> results.add(new StopReplicaPartitionError()
                 .setTopicName(partition.topic())
                 .setPartitionIndex(partition.partition())
                 .setErrorCode(error.code())));
-        return new StopReplicaResponse(new StopReplicaResponseData().setPartitionErrors(answers));
+        return new StopReplicaResponse(new StopReplicaResponseData().setPartitionErrors(results));
     }
 }

@@ -16,17 +16,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An epoch older than the latest admitted one is refused. One newer than the last known value of {@code
  * /controller_epoch} is checked against ZooKeeper first. Otherwise anyone who reaches the port could send the highest
- * number there is, and this broker would refuse the real controller from then on. While ZooKeeper does not answer, the
+ * number there is, and this broker would refuse the real controller from then on. While ZooKeeper does not respond, the
  * request waits and the check is repeated: a controller resends a request only when its connection breaks, so a refusal
- * would lose it. After {@link #PATIENCE_MS} it is refused. By then this broker's own session has expired, and the
- * controller sends everything again once the broker has registered anew.
+ * would lose it. After {@link #CONFIRMATION_TIMEOUT_MS} it is refused. By then this broker's own session has expired,
+ * and the controller sends everything again once the broker has registered again.
  *
  * <p>Any thread may call it. Requests run on the caller's thread, or on the executor if they had to wait. It never
  * blocks.
  */
 public final class ControllerEpochGuard {
     /** Longer than default session (18 s) and socket (30 s) timeouts together: see the class. */
-    static final long PATIENCE_MS = 60_000;
+    static final long CONFIRMATION_TIMEOUT_MS = 60_000;
 
     /** A controller has one request under way per broker; more than a few do not come from a controller. */
     static final int MAX_WAITING = 100;
@@ -37,7 +37,7 @@ public final class ControllerEpochGuard {
     private final IntSupplier knownEpoch;
     private final Supplier<CompletableFuture<Integer>> readEpoch;
     private final Executor executor;
-    private final Object turn = new Object();
+    private final Object runLock = new Object();
     private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
     private int latest;
     private int verified;
@@ -47,7 +47,7 @@ public final class ControllerEpochGuard {
     /**
      * @param knownEpoch the last known value of {@code /controller_epoch}; 0 before it was read
      * @param readEpoch reads it now, from a server that has caught up (sync first); fails when ZooKeeper does not
-     *     answer
+     *     respond
      * @param executor runs what had to wait; it must run one task at a time
      */
     public ControllerEpochGuard(
@@ -78,7 +78,7 @@ public final class ControllerEpochGuard {
                 runNow = admit(request);
             } else if (waiting.size() >= MAX_WAITING) {
                 runNow = false;
-                request.refuse("too many requests wait for ZooKeeper to confirm their controller epoch");
+                request.refuse("too many requests are waiting for ZooKeeper to confirm their controller epoch");
             } else {
                 runNow = false;
                 waiting.add(request);
@@ -95,7 +95,7 @@ public final class ControllerEpochGuard {
         return Math.max(verified, knownEpoch.getAsInt());
     }
 
-    /** @return whether the request may run; a refused one is answered */
+    /** @return whether the request may run; a rejected one is failed here */
     private boolean admit(Waiting<?> request) {
         if (request.epoch < latest) {
             request.refuse("the latest controller epoch is " + latest);
@@ -124,7 +124,7 @@ public final class ControllerEpochGuard {
 
     private void settle(Integer epoch, Throwable failure) {
         if (failure != null) {
-            LOG.warn("Cannot check a controller epoch: /controller_epoch could not be read; trying again", failure);
+            LOG.warn("Failed to read /controller_epoch to verify a controller's request; retrying", failure);
             refuseExpired();
             CompletableFuture.delayedExecutor(REREAD_MS, TimeUnit.MILLISECONDS, executor)
                     .execute(this::reread);
@@ -142,7 +142,7 @@ public final class ControllerEpochGuard {
 
     /** One request at a time: one that was admitted just before a newer controller's must not run after it. */
     private void run(Waiting<?> request) {
-        synchronized (turn) {
+        synchronized (runLock) {
             if (request.epoch < latestEpoch()) {
                 request.refuse("the latest controller epoch is " + latestEpoch());
             } else {
@@ -160,9 +160,10 @@ public final class ControllerEpochGuard {
 
     private synchronized void refuseExpired() {
         waiting.removeIf(request -> {
-            boolean expired = System.nanoTime() - request.sinceNanos > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+            boolean expired =
+                    System.nanoTime() - request.sinceNanos > TimeUnit.MILLISECONDS.toNanos(CONFIRMATION_TIMEOUT_MS);
             if (expired) {
-                request.refuse("ZooKeeper did not confirm that there is such a controller");
+                request.refuse("ZooKeeper did not confirm that epoch in time");
             }
             return expired;
         });
@@ -179,10 +180,10 @@ public final class ControllerEpochGuard {
             waiting.remove();
             if (request.epoch > bound()) {
                 LOG.warn(
-                        "Refused a request of controller epoch {}: /controller_epoch holds {}",
+                        "Rejected a request with controller epoch {}: the epoch in ZooKeeper is {}",
                         request.epoch,
                         epochRead);
-                request.refuse("no controller of that epoch was ever elected");
+                request.refuse("no controller has been elected in that epoch");
             } else if (admit(request)) {
                 return request;
             }
@@ -202,7 +203,7 @@ public final class ControllerEpochGuard {
 
         void refuse(String why) {
             result.completeExceptionally(
-                    new ControllerMovedException("Refused a request of controller epoch " + epoch + ": " + why));
+                    new ControllerMovedException("Rejected a request with controller epoch " + epoch + ": " + why));
         }
     }
 }

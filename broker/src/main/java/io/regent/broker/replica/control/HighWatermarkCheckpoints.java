@@ -51,7 +51,7 @@ final class HighWatermarkCheckpoints {
         try {
             logs.writeHighWatermarks(all);
         } catch (RuntimeException e) {
-            LOG.error("High watermarks could not be written", e);
+            LOG.error("Failed to checkpoint the high watermarks", e);
         }
     }
 }

@@ -19,12 +19,12 @@ public final class LeadershipListeners {
         listeners.add(listener);
     }
 
-    /** As of {@link LeadershipListener#onLeader}. */
+    /** See {@link LeadershipListener#onLeader}. */
     void leads(TopicPartition partition, int leaderEpoch) {
         notifyAll(listener -> listener.onLeader(partition, leaderEpoch));
     }
 
-    /** As of {@link LeadershipListener#onResigned}. */
+    /** See {@link LeadershipListener#onResigned}. */
     void resigned(TopicPartition partition, OptionalInt leaderEpoch) {
         notifyAll(listener -> listener.onResigned(partition, leaderEpoch));
     }
@@ -34,7 +34,7 @@ public final class LeadershipListeners {
             try {
                 change.accept(listener);
             } catch (Throwable e) {
-                LOG.error("A listener of leadership changes failed", e);
+                LOG.error("A listener failed to handle a leadership change; the other listeners are still notified", e);
             }
         }
     }

@@ -28,16 +28,16 @@ import org.slf4j.LoggerFactory;
 public final class LogDirMover implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirMover.class);
 
-    /** While copies are throttled, or nothing can be copied before the next append. */
+    /** The pause while copies are throttled, or nothing can be copied before the next append. */
     private static final long PAUSE_MS = 50;
 
-    /** Before a retry after an error other than a disk error. */
+    /** The delay before a retry after an error other than a disk error. */
     private static final long RETRY_MS = 1_000;
 
     /** Consecutive errors after which a copy stops, until it is requested again or the broker restarts. */
     private static final int MAX_FAILURES = 10;
 
-    private static final long CLOSE_PATIENCE_MS = 10_000;
+    private static final long CLOSE_TIMEOUT_MS = 10_000;
 
     private final PartitionContext context;
     private final PartitionRegistry partitions;
@@ -82,10 +82,10 @@ public final class LogDirMover implements AutoCloseable {
             copy.ifPresent(this::start);
             return Errors.NONE;
         } catch (NotLeaderOrFollowerException e) {
-            LOG.info("{} will be created in {} when it comes to this broker", topicPartition, logDir);
+            LOG.info("{} will be created in {} when it is assigned to this broker", topicPartition, logDir);
             return Errors.REPLICA_NOT_AVAILABLE;
         } catch (ApiException e) {
-            LOG.warn("{} cannot be moved to {}: {}", topicPartition, logDir, e.getMessage());
+            LOG.warn("Cannot move {} to {}: {}", topicPartition, logDir, e.getMessage());
             return Errors.forException(e);
         }
     }
@@ -119,7 +119,7 @@ public final class LogDirMover implements AutoCloseable {
             }
         } catch (KafkaStorageException e) {
             LOG.error(
-                    "The move of {} to {} ends",
+                    "Aborting the move of {} to {} after a disk error",
                     copy.topicPartition(),
                     copy.log().logDir(),
                     e);
@@ -139,7 +139,7 @@ public final class LogDirMover implements AutoCloseable {
 
     private void failed(FutureLog copy, int failures, Throwable e) {
         LOG.error(
-                "Copying {} to {} failed, {} times in a row",
+                "Failed to copy {} to {} ({} consecutive failures)",
                 copy.topicPartition(),
                 copy.log().logDir(),
                 failures,
@@ -186,8 +186,10 @@ public final class LogDirMover implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         threads.shutdown();
-        if (!threads.awaitTermination(CLOSE_PATIENCE_MS, TimeUnit.MILLISECONDS)) {
-            LOG.warn("Copies between log directories did not end within {} ms", CLOSE_PATIENCE_MS);
+        if (!threads.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+            LOG.warn(
+                    "Copying between log directories did not stop within {} ms; continuing the shutdown",
+                    CLOSE_TIMEOUT_MS);
         }
     }
 }

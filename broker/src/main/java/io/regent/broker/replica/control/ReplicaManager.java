@@ -51,8 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All replicas on this broker: answers the controller's requests, and owns the parts that serve clients and follow other
- * brokers.
+ * All replicas on this broker: handles the controller's requests, and owns the parts that serve clients and follow
+ * other brokers.
  *
  * <p>Any thread may call it. Nothing here blocks on another broker: what has to wait completes a future, on a timer's or
  * another request's thread. {@link #startup} once, after the logs are loaded; {@link #close} before the logs are.
@@ -81,7 +81,7 @@ public final class ReplicaManager implements AutoCloseable {
      *
      * @param isrChanges to the controller
      * @param brokerEpoch this broker's present epoch: the czxid of its registration
-     * @param trustedEpochs as of {@link PartitionContext}
+     * @param trustedEpochs see {@link PartitionContext}
      * @param scheduler started already; closed by the caller, after this manager
      * @param sensors likewise
      * @param traffic likewise
@@ -162,7 +162,7 @@ public final class ReplicaManager implements AutoCloseable {
         try {
             work.accept(partition);
         } catch (Throwable e) {
-            LOG.error("Updating {} failed", partition, e);
+            LOG.error("Failed to update {}; continuing with the other partitions", partition, e);
         }
     }
 
@@ -185,12 +185,12 @@ public final class ReplicaManager implements AutoCloseable {
         });
     }
 
-    /** Stops or deletes replicas; errors as of {@link #leaderAndIsr}. */
+    /** Stops or deletes replicas; the errors are those of {@link #leaderAndIsr}. */
     public CompletableFuture<StopReplicaResponse> stopReplica(StopReplicaRequest request) {
         return ifEpochsAreCurrent(request, () -> ControlResponses.of(control.stopReplica(request)));
     }
 
-    /** Updates the metadata of the cluster; errors as of {@link #leaderAndIsr}. */
+    /** Updates the metadata of the cluster; the errors are those of {@link #leaderAndIsr}. */
     public CompletableFuture<UpdateMetadataResponse> updateMetadata(UpdateMetadataRequest request) {
         return ifEpochsAreCurrent(request, () -> {
             MetadataSnapshot before = context.metadata().current();
@@ -221,7 +221,7 @@ public final class ReplicaManager implements AutoCloseable {
         // (KAFKA-9839).
         if (request.brokerEpoch() != AbstractControlRequest.UNKNOWN_BROKER_EPOCH && request.brokerEpoch() < ownEpoch) {
             return CompletableFuture.failedFuture(new StaleBrokerEpochException(
-                    "Stale broker epoch " + request.brokerEpoch() + ": this broker's is " + ownEpoch));
+                    "Stale broker epoch " + request.brokerEpoch() + ": this broker's epoch is " + ownEpoch));
         }
         return epochs.runIfCurrent(request.controllerEpoch(), work);
     }
@@ -275,7 +275,10 @@ public final class ReplicaManager implements AutoCloseable {
         return leadershipListeners;
     }
 
-    /** Stops following, answers nothing more and writes the high watermarks. The logs are the caller's to close. */
+    /**
+     * Stops following, stops completing delayed requests and checkpoints the high watermarks. The caller closes the
+     * logs.
+     */
     @Override
     public void close() throws Exception {
         tasks.forEach(task -> task.cancel(false));

@@ -50,7 +50,7 @@ final class ReplicaRemoval {
         watermarks.forget(topicPartition);
     }
 
-    /** Answers requests that wait on a partition that is not led here any more, and notifies listeners. */
+    /** Completes requests that wait on a partition that is not led here any more, and notifies listeners. */
     void resigned(TopicPartition topicPartition, OptionalInt leaderEpoch) {
         context.operations().checkAndCompleteAll(topicPartition);
         listeners.resigned(topicPartition, leaderEpoch);
@@ -66,7 +66,7 @@ final class ReplicaRemoval {
             try {
                 context.logs().deleteAsync(partitionsThere);
             } catch (RuntimeException e) {
-                LOG.error("Deleting the logs of {} in {} failed", partitionsThere, dir.orElse("no directory"), e);
+                LOG.error("Failed to delete the logs of {} in {}", partitionsThere, dir.orElse("no directory"), e);
                 partitionsThere.forEach(partition -> errors.put(partition, Errors.forException(e)));
             }
         });
@@ -85,7 +85,7 @@ final class ReplicaRemoval {
         resigned(topicPartition, OptionalInt.empty());
         Optional<File> kept = context.logs().setAside(topicPartition);
         LOG.warn(
-                "{} is of a new topic, with id {}. The log that an earlier topic of this name, with id {}, left here"
+                "{} belongs to a new topic with id {}. The log of an earlier topic with the same name and id {}"
                         + " was set aside as {}; it can be deleted",
                 topicPartition,
                 newId,

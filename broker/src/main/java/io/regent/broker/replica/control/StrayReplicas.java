@@ -56,14 +56,14 @@ final class StrayReplicas {
      * not need it. Otherwise the topic may be the same one, and its id may have been lost or restored wrongly. Then the
      * logs of all replicas differ from the request, and those in the ISR must keep their records.
      *
-     * @param order the partition's state in LeaderAndIsr. A new replica has no log here, as far as the controller knows
+     * @param state the partition's state in LeaderAndIsr. A new replica has no log here, as far as the controller knows
      */
-    boolean isOfFormerTopic(LeaderAndIsrPartitionState order, Uuid idOfLog) {
+    boolean isOfFormerTopic(LeaderAndIsrPartitionState state, Uuid idOfLog) {
         boolean isOfOtherTopic = metadata.current()
                 .topicName(idOfLog)
-                .filter(name -> !name.equals(order.topicName()))
+                .filter(name -> !name.equals(state.topicName()))
                 .isPresent();
-        return !isOfOtherTopic && (order.isNew() || !order.isr().contains(brokerId));
+        return !isOfOtherTopic && (state.isNew() || !state.isr().contains(brokerId));
     }
 
     /**

@@ -1,2 +1,2 @@
-/** What the controller orders of this broker's replicas, and what they request of the controller. */
+/** Handles the controller's requests to this broker's replicas, and sends their ISR changes to the controller. */
 package io.regent.broker.replica.control;

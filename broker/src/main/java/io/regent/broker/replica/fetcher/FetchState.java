@@ -9,7 +9,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param offset of the next record; {@link #NOT_STARTED} until the end of its log was read
  * @param lastFetchedEpoch the leader epoch of the last record held, by which the leader detects a diverged log
- * @param failures in a row
+ * @param failures consecutive failed fetches
  * @param notBeforeMs when it may be fetched again
  * @param lag how many records the leader's high watermark is beyond the follower's log end, or {@link #UNKNOWN_LAG}
  */

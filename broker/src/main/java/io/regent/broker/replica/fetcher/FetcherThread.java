@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches partitions from one leading broker, again and again.
+ * Fetches partitions from one leader in a loop.
  *
  * <p>The thread owns its partitions' states. Other threads queue changes, which it applies before each fetch. A fetch
  * may wait at the leader for data. When partitions are assigned meanwhile, it is abandoned and sent again with them,
- * since writes with acks=all to a new leader wait for its followers. Nor does it wait there for longer than until a
- * partition that failed is due again.
+ * since writes with acks=all to a new leader wait for its followers. The wait also ends when a failed partition is due
+ * for a retry.
  */
 public final class FetcherThread implements PartitionFetcher, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(FetcherThread.class);
@@ -43,14 +43,14 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
      * The first pause after an error: a new leader often learns of its role a few milliseconds later than its
      * followers.
      */
-    private static final long FIRST_PAUSE_MS = 10;
+    private static final long INITIAL_BACKOFF_MS = 10;
 
-    /** A fetch is not abandoned before this time: it may be answered by then. */
+    /** A fetch is not abandoned before this time: its response may arrive by then. */
     private static final long GRACE_MS = 10;
 
     /**
-     * Partitions are often assigned in several portions, and each abandoned fetch costs a new connection and session. So for this long
-     * after an assignment fetches wait only briefly, and are not abandoned unless they take that long.
+     * Partitions are often assigned in several batches, and each abandoned fetch costs a new connection and session. So
+     * for this long after an assignment fetches wait only briefly, and are not abandoned unless they take that long.
      */
     private static final long UNSETTLED_MS = 500;
 
@@ -73,7 +73,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     private final Map<TopicPartition, FetchState> states = new LinkedHashMap<>();
-    private int failuresOfSource;
+    private int consecutiveFailures;
     private long unsettledUntilMs;
 
     // Guarded by this. Bounded by what the controller sends between two fetches.
@@ -91,7 +91,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         this.partitions = partitions;
         this.context = context;
         this.backoff = new ExponentialBackoff(
-                FIRST_PAUSE_MS, 2, context.settings().fetchers().backoffMs(), 0);
+                INITIAL_BACKOFF_MS, 2, context.settings().fetchers().backoffMs(), 0);
         this.replication = new PartitionReplication(leader, context, backoff);
         this.metrics = context.metrics().ofFetcher(name, leader.node());
 
@@ -151,7 +151,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     public void run() {
         try {
             while (!closed) {
-                takeTurn();
+                fetchGuarded();
             }
         } finally {
             leader.close();
@@ -161,20 +161,20 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     /** The thread survives every error: no other thread fetches its partitions. */
-    private void takeTurn() {
+    private void fetchGuarded() {
         try {
-            turn();
+            fetchOnce();
         } catch (Throwable e) {
             try {
-                sourceFailed(e);
+                onFetchFailure(e);
             } catch (Throwable another) {
-                // Without memory, for example, logging and pausing may fail too. The next turn tries again.
-                failuresOfSource++;
+                // Without memory, for example, logging and pausing may fail too. The next iteration retries.
+                consecutiveFailures++;
             }
         }
     }
 
-    private void turn() throws IOException, InterruptedException {
+    private void fetchOnce() throws IOException, InterruptedException {
         refreshMetrics();
         takeChanges();
         long nowMs = context.time().milliseconds();
@@ -189,13 +189,13 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
                 brief ? Math.max(BRIEF_WAIT_MS, states.size() / PARTITIONS_PER_WAIT_MS) : Long.MAX_VALUE);
         long graceMs = brief ? UNSETTLED_MS : GRACE_MS;
         try {
-            Map<TopicPartition, FetchResponseData.PartitionData> answer =
+            Map<TopicPartition, FetchResponseData.PartitionData> response =
                     leader.fetch(ready, waitMs, sentMs -> remainingMs(sentMs + graceMs));
-            sourceAnswered();
-            metrics.fetched(answer.values().stream()
+            onFetchSuccess();
+            metrics.fetched(response.values().stream()
                     .mapToLong(FetchResponse::recordsSize)
                     .sum());
-            answer.forEach((partition, data) ->
+            response.forEach((partition, data) ->
                     replicate(partition, (replica, state) -> replication.apply(replica, state, data)));
         } catch (BlockingSender.AbandonedException e) {
             LOG.debug("Abandoned a fetch from {}", leader.node());
@@ -212,28 +212,29 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         }
     }
 
-    private void sourceAnswered() {
-        if (failuresOfSource > 0) {
-            LOG.info("Fetching from {} works again after {} failures", leader.node(), failuresOfSource);
-            failuresOfSource = 0;
+    private void onFetchSuccess() {
+        if (consecutiveFailures > 0) {
+            LOG.info("Fetching from {} resumed after {} failures", leader.node(), consecutiveFailures);
+            consecutiveFailures = 0;
         }
     }
 
-    private void sourceFailed(Throwable e) throws InterruptedException {
+    private void onFetchFailure(Throwable e) throws InterruptedException {
         if (closed) {
             return;
         }
-        failuresOfSource++;
-        states.keySet().forEach(partition -> partitions.apply(partition).ifPresent(here -> here.leaderAnswers(false)));
-        if (failuresOfSource == 1) {
+        consecutiveFailures++;
+        states.keySet()
+                .forEach(partition -> partitions.apply(partition).ifPresent(here -> here.setLeaderResponding(false)));
+        if (consecutiveFailures == 1) {
             // A broken connection needs no stack trace. Anything else is unexpected.
             LOG.atWarn()
                     .setCause(e instanceof IOException ? null : e)
-                    .log("Fetching from {} failed and is tried again: {}", leader.node(), e.getMessage());
+                    .log("Failed to fetch from {}: {}. Retrying.", leader.node(), e.getMessage());
         } else {
-            LOG.debug("Fetching from {} failed {} times", leader.node(), failuresOfSource, e);
+            LOG.debug("Fetching from {} failed {} times", leader.node(), consecutiveFailures, e);
         }
-        wakeUp.await(backoff.backoff(failuresOfSource - 1));
+        wakeUp.await(backoff.backoff(consecutiveFailures - 1));
     }
 
     /** Runs a step for a partition, unless this broker does not have its replica any more. */
@@ -246,7 +247,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             return;
         }
         FetchState next = step.apply(partition.get(), state);
-        partition.get().leaderAnswers(next.failures() == 0);
+        partition.get().setLeaderResponding(next.failures() == 0);
         if (next.offset() != state.offset()) {
             // It moves to the end of the order: only the first partition of a fetch is sure to get a batch that is
             // larger than the limit.
@@ -323,7 +324,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
                 : Math.max(1, next - context.time().milliseconds());
     }
 
-    /** How long the fetch under way may still wait for its answer. */
+    /** How long the fetch under way may still wait for its response. */
     private long remainingMs(long graceEndsMs) {
         if (closed) {
             return 0;
@@ -346,7 +347,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     public void awaitClose(long timeoutMs) throws InterruptedException {
         if (!ended.await(timeoutMs, TimeUnit.MILLISECONDS)) {
             // Not interrupted: that would close the file that it writes to.
-            LOG.warn("Fetcher {} did not end within {} ms", thread.getName(), timeoutMs);
+            LOG.warn("Fetcher {} did not stop within {} ms; continuing the shutdown", thread.getName(), timeoutMs);
         }
     }
 }

@@ -35,8 +35,8 @@ public final class FollowerLog {
 
     /**
      * Appends records from the leader, and takes over its high watermark and log start. It stops before the first batch
-     * of a newer leader epoch: a leader that was deposed while it answered may have sent records that it got as a
-     * follower.
+     * of a newer leader epoch: a leader that was replaced while it built the response may have sent records that it got
+     * as a follower.
      */
     public Replicated replicate(MemoryRecords records, long leaderHighWatermark, long leaderLogStart) {
         return whileFollowing(log -> {
@@ -60,7 +60,7 @@ public final class FollowerLog {
         return records;
     }
 
-    /** Cuts the log so that it ends at {@code offset}. */
+    /** Truncates the log so that it ends at {@code offset}. */
     public void truncateTo(long offset) {
         whileFollowing(log -> {
             logs.truncateTo(Map.of(topicPartition(), offset));
@@ -89,8 +89,8 @@ public final class FollowerLog {
             if (partition.isLeader()
                     || partition.leaderEpoch() != leaderEpoch
                     || partition.log().isEmpty()) {
-                throw new FencedLeaderEpochException(topicPartition() + " no longer follows in leader epoch "
-                        + leaderEpoch + ", but in " + partition.leaderEpoch());
+                throw new FencedLeaderEpochException(topicPartition() + " has moved from leader epoch " + leaderEpoch
+                        + " to " + partition.leaderEpoch());
             }
             return work.apply(partition.log().get());
         });

@@ -61,34 +61,34 @@ final class LeaderEndpoint implements AutoCloseable {
     }
 
     /**
-     * Fetches records. Without any, the leader waits for replica.fetch.wait.max.ms before it answers.
+     * Fetches records. Without any, the leader waits for replica.fetch.wait.max.ms before it responds.
      *
      * @param waitMs how long the leader waits, if that is shorter; at least 1
-     * @param remainingMs the remaining wait for the answer, from the time when the fetch was sent; see {@link
+     * @param remainingMs the remaining wait for the response, from the time when the fetch was sent; see {@link
      *     BlockingSender.Interruption}
-     * @return the partitions in the leader's answer
-     * @throws IOException when there is no answer, or no usable one
+     * @return the partitions in the leader's response
+     * @throws IOException when there is no response, or no usable one
      */
     Map<TopicPartition, FetchResponseData.PartitionData> fetch(
             Map<TopicPartition, FetchState> wanted, long waitMs, LongUnaryOperator remainingMs) throws IOException {
         FetchSessionHandler.FetchRequestData data = sessionRequest(wanted);
         long sentMs = context.time().milliseconds();
-        ClientResponse answer;
+        ClientResponse result;
         try {
-            answer = sender.send(node, request(data, waitMs), () -> remainingMs.applyAsLong(sentMs));
+            result = sender.send(node, request(data, waitMs), () -> remainingMs.applyAsLong(sentMs));
         } catch (IOException | RuntimeException | Error e) {
             // The leader may have seen the request or not, so the next one opens a new session.
             session.handleError(new DisconnectException(e.toString()));
             throw e;
         }
-        FetchResponse response = (FetchResponse) answer.responseBody();
-        short version = answer.requestHeader().apiVersion();
+        FetchResponse response = (FetchResponse) result.responseBody();
+        short version = result.requestHeader().apiVersion();
         if (!session.handleResponse(response, version)) {
             // When the leader has dropped the session, the next fetch opens a new one at once.
             boolean sessionLost = response.error() == Errors.FETCH_SESSION_ID_NOT_FOUND
                     || response.error() == Errors.INVALID_FETCH_SESSION_EPOCH;
             if (!sessionLost) {
-                throw new IOException("Broker " + node.id() + " refused the fetch: " + response.error());
+                throw new IOException("Broker " + node.id() + " rejected the fetch: " + response.error());
             }
             return Map.of();
         }
@@ -134,8 +134,8 @@ final class LeaderEndpoint implements AutoCloseable {
      * Where the leader's log starts or ends.
      *
      * @param timestamp {@link ListOffsetsRequest#EARLIEST_TIMESTAMP} or {@link ListOffsetsRequest#LATEST_TIMESTAMP}
-     * @throws IOException when there is no answer
-     * @throws org.apache.kafka.common.errors.ApiException as the leader answered
+     * @throws IOException when there is no response
+     * @throws org.apache.kafka.common.errors.ApiException for the leader's error code
      */
     long listOffset(TopicPartition partition, int leaderEpoch, long timestamp) throws IOException {
         ListOffsetsPartition query = new ListOffsetsPartition()
@@ -146,13 +146,13 @@ final class LeaderEndpoint implements AutoCloseable {
                         ApiKeys.LIST_OFFSETS.latestVersion(), context.brokerId())
                 .setTargetTimes(List.of(
                         new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(query))));
-        ListOffsetsPartitionResponse answer = sender.call(node, request, ListOffsetsResponse.class).topics().stream()
+        ListOffsetsPartitionResponse result = sender.call(node, request, ListOffsetsResponse.class).topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .findFirst()
-                .orElseThrow(
-                        () -> new IOException("Broker " + node.id() + " left " + partition + " out of its answer"));
-        Errors.forCode(answer.errorCode()).maybeThrow();
-        return answer.offset();
+                .orElseThrow(() -> new IOException(
+                        "Broker " + node.id() + " omitted " + partition + " from its ListOffsets response"));
+        Errors.forCode(result.errorCode()).maybeThrow();
+        return result.offset();
     }
 
     @Override

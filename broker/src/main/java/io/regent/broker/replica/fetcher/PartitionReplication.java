@@ -29,13 +29,13 @@ final class PartitionReplication {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReplication.class);
 
     /**
-     * How often each pause is repeated before a longer one. The first pauses are short because producers with acks=all
-     * wait meanwhile.
+     * How often each back-off delay is used before the next longer one. The first pauses are short because producers
+     * with acks=all wait meanwhile.
      */
-    private static final int PAUSES_EACH = 3;
+    private static final int RETRIES_PER_BACKOFF_STEP = 3;
 
     /** Consecutive failures before one is logged; they take about a tenth of a second. */
-    static final int LASTING_FAILURES = 2 * PAUSES_EACH;
+    static final int LASTING_FAILURES = 2 * RETRIES_PER_BACKOFF_STEP;
 
     private final LeaderEndpoint leader;
     private final PartitionContext context;
@@ -97,22 +97,19 @@ final class PartitionReplication {
         try {
             return step.take();
         } catch (FencedLeaderEpochException e) {
-            LOG.debug("{} was not changed: its fetcher gets a newer leader epoch soon", partition, e);
+            LOG.debug("Dropped a fetch response for {}: the partition has a newer leader epoch", partition, e);
         } catch (Throwable e) {
             // Logged once, however often it is repeated. After a failure of the log directory the partition is removed
             // from its fetcher.
             LOG.atLevel(state.failures() == 0 ? Level.ERROR : Level.DEBUG)
                     .setCause(e)
-                    .log(
-                            "Following {} at offset {} failed and is tried again",
-                            partition.topicPartition(),
-                            state.offset());
+                    .log("Failed to replicate {} at offset {}; retrying", partition.topicPartition(), state.offset());
         }
         return paused(state);
     }
 
     private FetchState paused(FetchState state) {
-        long pauseMs = backoff.backoff(state.failures() / PAUSES_EACH);
+        long pauseMs = backoff.backoff(state.failures() / RETRIES_PER_BACKOFF_STEP);
         return state.failed(context.time().milliseconds() + pauseMs);
     }
 
@@ -120,7 +117,7 @@ final class PartitionReplication {
     private FetchState refused(Partition partition, FetchState state, Errors error) {
         LOG.atLevel(state.failures() == LASTING_FAILURES ? Level.INFO : Level.DEBUG)
                 .log(
-                        "Broker {} answered {} for {} at offset {}",
+                        "Broker {} returned {} for a fetch of {} at offset {}; retrying",
                         leader.node().id(),
                         error,
                         partition.topicPartition(),
@@ -128,14 +125,14 @@ final class PartitionReplication {
         return paused(state);
     }
 
-    /** Pauses if the step changed nothing, as the next fetch would get the same answer. */
+    /** Pauses if the step changed nothing, as the next fetch would get the same response. */
     private FetchState pausedIfStuck(Partition partition, FetchState state, FetchState next, String why) {
         if (!next.isSamePosition(state)) {
             return next;
         }
         LOG.atLevel(state.failures() == LASTING_FAILURES ? Level.WARN : Level.DEBUG)
                 .log(
-                        "Following {} cannot go on from offset {} after leader epoch {}, and tries again: {}",
+                        "Replication of {} is stuck at offset {} (last leader epoch {}): {}. Retrying.",
                         partition.topicPartition(),
                         state.offset(),
                         state.lastFetchedEpoch().map(String::valueOf).orElse("unknown"),
@@ -149,7 +146,7 @@ final class PartitionReplication {
             // Usual when the replica has got another role while the fetch was under way.
             LOG.atLevel(partition.leaderEpoch() == state.leaderEpoch() ? Level.WARN : Level.DEBUG)
                     .log(
-                            "{} was fetched from offset {}, but ends at {}",
+                            "{} was fetched at offset {}, but the local log ends at {}; discarding the response",
                             partition,
                             state.offset(),
                             log.logEndOffset());
@@ -170,7 +167,10 @@ final class PartitionReplication {
             return records.sizeInBytes() == 0
                     ? same.withLeaderHighWatermark(data.highWatermark())
                     : pausedIfStuck(
-                            partition, state, same, "the leader sent no whole batch of its epoch or an older one");
+                            partition,
+                            state,
+                            same,
+                            "the leader sent no complete batch from its own or an earlier epoch");
         }
         Optional<Integer> epoch = info.lastLeaderEpoch().isPresent()
                 ? Optional.of(info.lastLeaderEpoch().getAsInt())
@@ -192,14 +192,17 @@ final class PartitionReplication {
                 diverging.endOffset());
         if (offset < log.highWatermark()) {
             LOG.warn(
-                    "Truncation of {} to {} goes below its high watermark {}",
+                    "Truncating {} to {}, below its high watermark {}: committed records are discarded",
                     partition.topicPartition(),
                     offset,
                     log.highWatermark());
         }
         ownLog(partition, state.leaderEpoch()).truncateTo(offset);
         return pausedIfStuck(
-                partition, state, state.atEndOf(log), "the leader's log parts from this one, and no cut helps");
+                partition,
+                state,
+                state.atEndOf(log),
+                "the log diverges from the leader's, and truncation made no progress");
     }
 
     /**
@@ -219,16 +222,21 @@ final class PartitionReplication {
             return refused(partition, state, Errors.forException(e));
         }
         if (leaderEnd < end) {
-            LOG.warn("Truncating {} from {} to the leader's end {}", topicPartition, end, leaderEnd);
+            LOG.warn("Truncating {} from {} to the leader's log end offset {}", topicPartition, end, leaderEnd);
             ownLog(partition, state.leaderEpoch()).truncateTo(leaderEnd);
         } else if (leaderStart > end) {
-            LOG.warn("Starting {} anew at the leader's start {}: it ended at {}", topicPartition, leaderStart, end);
+            LOG.warn(
+                    "Restarting {} with an empty log at the leader's log start offset {}: the local log ended at {}",
+                    topicPartition,
+                    leaderStart,
+                    end);
             ownLog(partition, state.leaderEpoch()).truncateFullyAndStartAt(leaderStart);
         }
         return pausedIfStuck(
                 partition,
                 state,
                 state.atEndOf(log),
-                "the leader finds it out of range, though its log reaches from " + leaderStart + " to " + leaderEnd);
+                "the leader reports the offset as out of range, although its log spans" + leaderStart + " to "
+                        + leaderEnd);
     }
 }

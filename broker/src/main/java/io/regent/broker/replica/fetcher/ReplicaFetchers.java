@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaFetchers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetchers.class);
-    private static final long CLOSE_PATIENCE_MS = 5_000;
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     /** Makes a thread that fetches from one broker. */
     interface FetcherFactory {
@@ -82,7 +82,7 @@ public final class ReplicaFetchers implements AutoCloseable {
             fetchers.computeIfAbsent(key, this::start).assign(batch);
         } catch (Throwable e) {
             // For example, no thread could be started. These partitions wait as if the leader's address were not known.
-            LOG.error("Fetching {} partitions from {} cannot begin, and is tried again", batch.size(), key.source, e);
+            LOG.error("Failed to start fetching {} partitions from {}; will retry", batch.size(), key.source, e);
             batch.keySet().forEach(this::disown);
             waiting.putAll(batch);
         }
@@ -171,7 +171,7 @@ public final class ReplicaFetchers implements AutoCloseable {
         while (all.hasNext()) {
             Map.Entry<Key, PartitionFetcher> entry = all.next();
             if (!owned.contains(entry.getKey())) {
-                LOG.info("Nothing more to fetch from {}", entry.getKey().source);
+                LOG.info("Stopping a fetcher for {}: it has no partitions left", entry.getKey().source);
                 entry.getValue().initiateClose();
                 all.remove();
             }
@@ -191,7 +191,7 @@ public final class ReplicaFetchers implements AutoCloseable {
         }
         all.forEach(PartitionFetcher::initiateClose);
         for (PartitionFetcher fetcher : all) {
-            fetcher.awaitClose(CLOSE_PATIENCE_MS);
+            fetcher.awaitClose(CLOSE_TIMEOUT_MS);
         }
     }
 }

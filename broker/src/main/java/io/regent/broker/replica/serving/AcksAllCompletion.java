@@ -16,7 +16,7 @@ final class AcksAllCompletion {
      * @param leaderEpoch in which they were appended. If this broker has followed another leader since, the records may be
      *     truncated, and the high watermark says nothing of them
      * @param leader empty when this broker does not lead the partition now
-     * @return the error to answer, NONE for success; empty while the ISR has to catch up
+     * @return the error for the response, NONE for success; empty while the ISR has to catch up
      */
     static Optional<Errors> result(long endOffset, int leaderEpoch, Optional<CommitProgress> leader) {
         if (leader.isEmpty() || leader.get().ledSince() > leaderEpoch) {

@@ -32,17 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends records to partitions that this broker leads, and answers as the producer's acks require: at once, or with
- * acks=all when the ISR has them (see {@link DelayedProduce}). Any thread may call it that holds no partition's lock. It
- * never blocks on other brokers.
+ * Appends records to partitions that this broker leads, and responds as the producer's acks require: at once, or with
+ * acks=all when the ISR has them (see {@link DelayedProduce}). Any thread may call it that holds no partition's lock.
+ * It never blocks on other brokers.
  */
 public final class Appends {
     private static final Logger LOG = LoggerFactory.getLogger(Appends.class);
 
     private static final short ACKS_ALL = -1;
 
-    /** Ordinary failures: Kafka does not count them as failed requests, and answers them without the log's start. */
-    private static final Set<Errors> ORDINARY = Set.of(
+    /** Kafka does not count these errors as failed requests, and returns them without the log start offset. */
+    private static final Set<Errors> EXPECTED_ERRORS = Set.of(
             Errors.UNKNOWN_TOPIC_OR_PARTITION,
             Errors.NOT_LEADER_OR_FOLLOWER,
             Errors.MESSAGE_TOO_LARGE,
@@ -62,8 +62,8 @@ public final class Appends {
     }
 
     /**
-     * Ends when this broker knows its role in each of these partitions. It does not while it follows a leader that has ceased to
-     * answer for the partition, as another one is about to be announced then.
+     * Completes when this broker knows its role in each of these partitions. The role is unknown while it follows a
+     * leader that no longer serves the partition, since a new leader is about to be announced.
      */
     public CompletableFuture<Void> awaitRoles(Collection<TopicPartition> written) {
         List<Partition> awaited = written.stream()
@@ -95,13 +95,13 @@ public final class Appends {
                 wakeReaders(partition, outcome.highWatermarkRose);
             }
         });
-        CompletableFuture<Map<TopicPartition, PartitionResponse>> answer = awaitAcks(request, outcomes);
+        CompletableFuture<Map<TopicPartition, PartitionResponse>> responses = awaitAcks(request, outcomes);
         for (Map.Entry<TopicPartition, Outcome> outcome : outcomes.entrySet()) {
             if (outcome.getValue().response.error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER) {
-                answer = answer.thenCombine(appendInTurn(request.only(outcome.getKey())), Appends::merged);
+                responses = responses.thenCombine(appendInSequence(request.only(outcome.getKey())), Appends::merged);
             }
         }
-        return answer;
+        return responses;
     }
 
     private CompletableFuture<Map<TopicPartition, PartitionResponse>> awaitAcks(
@@ -120,8 +120,8 @@ public final class Appends {
         return delayed.result();
     }
 
-    /** @return the result if the turn of the partition's records comes soon, or else nothing: they stay refused */
-    private CompletableFuture<Map<TopicPartition, PartitionResponse>> appendInTurn(AppendRequest refused) {
+    /** @return the result if the preceding batches arrive in time; otherwise nothing, and the records stay rejected */
+    private CompletableFuture<Map<TopicPartition, PartitionResponse>> appendInSequence(AppendRequest refused) {
         TopicPartition id = refused.records().keySet().iterator().next();
         CompletableFuture<Map<TopicPartition, PartitionResponse>> nothing = CompletableFuture.completedFuture(Map.of());
         return partitions
@@ -133,7 +133,7 @@ public final class Appends {
                 .map(early -> {
                     early.forgetOffsets();
                     operations.holdAppend(early);
-                    return early.result().thenCompose(itsTurn -> itsTurn ? append(refused) : nothing);
+                    return early.result().thenCompose(inSequence -> inSequence ? append(refused) : nothing);
                 })
                 .orElse(nothing);
     }
@@ -208,7 +208,7 @@ public final class Appends {
             }
             return refused(topicPartition, e);
         } catch (RuntimeException e) {
-            LOG.error("Appending to {} failed", topicPartition, e);
+            LOG.error("Failed to append to {}", topicPartition, e);
             return refused(topicPartition, e);
         }
     }
@@ -245,7 +245,7 @@ public final class Appends {
 
     private Outcome refused(TopicPartition topicPartition, Throwable cause) {
         AppendFailure failure = AppendFailure.of(cause);
-        if (ORDINARY.contains(failure.error())) {
+        if (EXPECTED_ERRORS.contains(failure.error())) {
             return new Outcome(new PartitionResponse(failure.error(), failure.message()), Optional.empty(), false);
         }
         traffic.produceFailed(topicPartition.topic());

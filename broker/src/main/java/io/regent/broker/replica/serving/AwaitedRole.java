@@ -32,7 +32,7 @@ final class AwaitedRole extends DelayedOperation<Void> {
     }
 
     @Override
-    protected Void answer() {
+    protected Void buildResult() {
         return null;
     }
 }

@@ -108,7 +108,7 @@ final class DelayedFetch extends DelayedOperation<Map<TopicIdPartition, Partitio
         return stopped || bytes >= params.minBytes;
     }
 
-    /** Empty when the fetch must be answered now, whatever the other partitions have. */
+    /** Empty when the fetch must complete now, whatever the other partitions have. */
     private OptionalInt availableBytes(TopicPartition id, FetchRequest.PartitionData request, Position position) {
         try {
             Partition partition = partitions.require(id);
@@ -150,7 +150,7 @@ final class DelayedFetch extends DelayedOperation<Map<TopicIdPartition, Partitio
     }
 
     @Override
-    protected Map<TopicIdPartition, PartitionRead> answer() {
+    protected Map<TopicIdPartition, PartitionRead> buildResult() {
         return reader.read(params, wanted, false);
     }
 }

@@ -71,7 +71,7 @@ abstract class DelayedPerPartition<R, T> extends DelayedOperation<T> {
     }
 
     @Override
-    protected final T answer() {
+    protected final T buildResult() {
         synchronized (results) {
             return response(results);
         }

@@ -27,7 +27,7 @@ final class DelayedProduce extends DelayedPerPartition<Errors, Map<TopicPartitio
 
     /**
      * @param responses of all partitions of the request, in case of success
-     * @param appended of the partitions that have to wait; the others are answered as they are
+     * @param appended of the partitions that have to wait; the others keep their responses
      */
     DelayedProduce(
             long timeoutMs,

@@ -8,9 +8,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.MutableRecordBatch;
 
 /**
- * A producer's batch that came before an earlier one. When leadership moves, the former leader refuses one batch after the other, and
- * the producer sends its next batch to the new leader before it has heard of all. If that one were refused for its sequence number,
- * the producer would pause for retry.backoff.ms. The result is whether its turn has come.
+ * A producer's batch that came before an earlier one. When leadership moves, the former leader refuses one batch after
+ * the other, and the producer sends its next batch to the new leader before it has heard of all. If that one were
+ * refused for its sequence number, the producer would pause for retry.backoff.ms. The result is whether the batch is
+ * next in sequence now.
  */
 final class EarlyBatch extends DelayedOperation<Boolean> {
     /** Far more than the earlier batch needs, and less than the pause. */
@@ -47,7 +48,7 @@ final class EarlyBatch extends DelayedOperation<Boolean> {
     }
 
     @Override
-    protected Boolean answer() {
+    protected Boolean buildResult() {
         return isSatisfied();
     }
 }

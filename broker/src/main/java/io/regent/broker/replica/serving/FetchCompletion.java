@@ -6,11 +6,11 @@ import java.util.OptionalInt;
 import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 
-/** Decides when a Fetch has enough data, or another reason to be answered. Pure. */
+/** Decides when a Fetch has enough data, or another reason to complete. Pure. */
 final class FetchCompletion {
     private FetchCompletion() {}
 
-    /** Whether a fetch is answered with what its first read found, rather than wait for fetch.min.bytes. */
+    /** Whether a fetch completes with what its first read found, rather than wait for fetch.min.bytes. */
     static boolean isDone(FetchParams params, Collection<PartitionRead> reads) {
         return params.maxWaitMs <= 0
                 || reads.isEmpty()

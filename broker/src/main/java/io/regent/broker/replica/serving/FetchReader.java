@@ -59,7 +59,7 @@ public final class FetchReader {
             return data.records.sizeInBytes();
         }
 
-        /** Whether to answer at once, however little data there is. */
+        /** Whether to respond at once, however little data there is. */
         boolean isUrgent() {
             return data.error != Errors.NONE
                     || data.divergingEpoch.isPresent()
@@ -118,7 +118,7 @@ public final class FetchReader {
         } catch (ApiException e) {
             return failed(Errors.forException(e));
         } catch (RuntimeException e) {
-            LOG.error("Reading {} from offset {} failed", id, wanted.fetchOffset, e);
+            LOG.error("Failed to read {} at offset {}", id, wanted.fetchOffset, e);
             context.traffic().fetchFailed(id.topic());
             return failed(Errors.forException(e));
         }

@@ -11,7 +11,7 @@ import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.FetchPartitionData;
 
 /**
- * Answers Fetch requests of consumers and followers: at once, or after a wait for more data (see {@link DelayedFetch}).
+ * Serves Fetch requests of consumers and followers: at once, or after a wait for more data (see {@link DelayedFetch}).
  * Any thread may call it; it never blocks.
  */
 public final class Fetches {
@@ -36,7 +36,7 @@ public final class Fetches {
         reads.keySet().forEach(id -> context.traffic().fetchRequested(id.topic()));
         if (FetchCompletion.isDone(params, reads.values())) {
             PendingFetch done = new PendingFetch(() -> {});
-            done.complete(answer(params, reads));
+            done.complete(buildResponse(params, reads));
             return done;
         }
         DelayedFetch delayed = new DelayedFetch(reader, partitions, context.throttles(), params, wanted, reads);
@@ -47,7 +47,7 @@ public final class Fetches {
             context.operations().fetch().tryCompleteElseWatch(delayed);
         });
         var unused = delayed.result()
-                .thenAccept(laterReads -> pending.complete(answer(params, laterReads)))
+                .thenAccept(laterReads -> pending.complete(buildResponse(params, laterReads)))
                 .exceptionally(failure -> {
                     pending.completeExceptionally(failure);
                     return null;
@@ -55,7 +55,7 @@ public final class Fetches {
         return pending;
     }
 
-    private Map<TopicIdPartition, FetchPartitionData> answer(
+    private Map<TopicIdPartition, FetchPartitionData> buildResponse(
             FetchParams params, Map<TopicIdPartition, PartitionRead> reads) {
         Map<TopicIdPartition, FetchPartitionData> all = LinkedHashMap.newLinkedHashMap(reads.size());
         reads.forEach((id, read) -> {

@@ -55,7 +55,7 @@ public final class OffsetQueries {
                     .map(level -> level == IsolationLevel.READ_COMMITTED ? log.lastStableOffset() : log.highWatermark())
                     .orElse(log.logEndOffset());
             // A new leader's high watermark may be below the one that clients saw on the old leader. Until it has
-            // passed the start of the leader epoch, an answer could make a client go back (KIP-207).
+            // passed the start of the leader epoch, a response could make a client see offsets go backwards (KIP-207).
             boolean lagging = query.isolation().isPresent()
                     && partition
                             .leaderState()
@@ -107,7 +107,7 @@ public final class OffsetQueries {
         });
     }
 
-    /** OffsetsForLeaderEpoch of one partition; errors are in the answer. */
+    /** OffsetsForLeaderEpoch of one partition; errors are codes in the result. */
     public EpochEndOffset lastOffsetForLeaderEpoch(
             TopicPartition topicPartition, Optional<Integer> currentLeaderEpoch, int leaderEpoch) {
         return partitions

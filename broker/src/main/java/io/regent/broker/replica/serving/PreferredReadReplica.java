@@ -45,7 +45,7 @@ public final class PreferredReadReplica {
         Set<ReplicaView> all = new HashSet<>(Set.of(leaderView));
         for (Map.Entry<Integer, FollowerState> entry : partition.followers().entrySet()) {
             FollowerState state = entry.getValue();
-            // Outside the ISR a replica may lag for ever, and the consumer with it.
+            // Outside the ISR a replica may lag forever, and the consumer with it.
             if (partition.isr().contains(entry.getKey())
                     && state.endOffsetValue() >= fetchOffset
                     && state.logStartOffset() <= fetchOffset) {

@@ -19,7 +19,7 @@ import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 
 /**
- * Deletes records below an offset on the leader and answers once every live replica has done so (KIP-107). Any thread
+ * Deletes records below an offset on the leader and responds once every live replica has done so (KIP-107). Any thread
  * may call it; it never blocks.
  */
 public final class RecordDeletion {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LeaderTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @TempDir
     Path dir;
@@ -381,7 +381,7 @@ class LeaderTest {
         follow(broker, 3, 0);
         AlterPartitionChannel.Proposal first = broker.controller.proposal();
         broker.controller.refuse(Errors.UNKNOWN_SERVER_ERROR);
-        await().atMost(PATIENCE).until(() -> broker.controller.waiting() == 1);
+        await().atMost(TIMEOUT).until(() -> broker.controller.waiting() == 1);
         assertThat(broker.controller.proposal()).isEqualTo(first);
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas move between the log directories of one broker (KIP-113). */
 class LogDirMoveTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final long DELETE_DELAY_MS = 60_000;
 
     /** Two of them do not fit into one step of a copy. */
@@ -80,7 +80,7 @@ class LogDirMoveTest {
     }
 
     private void awaitHome(Path dir) {
-        await().atMost(PATIENCE).until(() -> home().equals(dir));
+        await().atMost(TIMEOUT).until(() -> home().equals(dir));
     }
 
     private static List<String> logsIn(Path dir) throws IOException {
@@ -103,7 +103,7 @@ class LogDirMoveTest {
         Path target = elsewhere();
         broker.replicas.throttles().limitCopyingTo(1);
         assertThat(moveTo(target)).isEqualTo(Errors.NONE);
-        await().atMost(PATIENCE).until(() -> copy().logEndOffset() == 1);
+        await().atMost(TIMEOUT).until(() -> copy().logEndOffset() == 1);
         return target;
     }
 
@@ -270,7 +270,7 @@ class LogDirMoveTest {
         failDisk(target);
         lift();
 
-        await().atMost(PATIENCE).until(() -> broker.logs.moves().copies().isEmpty());
+        await().atMost(TIMEOUT).until(() -> broker.logs.moves().copies().isEmpty());
 
         assertThat(home()).isEqualTo(source);
         append(broker, "still writable");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two brokers over sockets, with logs on disk; the test plays the controller. */
 class ReplicationTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     Path dir;
@@ -92,7 +92,7 @@ class ReplicationTest {
 
     private void awaitSame(TestBroker leader, TestBroker follower) {
         // Reading the file while the fetcher truncates it may find less than there was a moment ago.
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreException(CorruptRecordException.class)
                 .untilAsserted(() -> assertThat(values(log(follower))).isEqualTo(values(log(leader))));
     }
@@ -107,11 +107,11 @@ class ReplicationTest {
         append(one, big, big, big);
 
         two.leaderAndIsr(leadership);
-        await().atMost(PATIENCE).until(() -> log(two).logEndOffset() > 0);
+        await().atMost(TIMEOUT).until(() -> log(two).logEndOffset() > 0);
         await().during(Duration.ofMillis(300)).until(() -> log(two).logEndOffset() < 3);
 
         two.replicas.throttles().limitTo(Long.MAX_VALUE, Long.MAX_VALUE);
-        await().atMost(PATIENCE).until(() -> log(two).logEndOffset() == 3);
+        await().atMost(TIMEOUT).until(() -> log(two).logEndOffset() == 3);
     }
 
     @Test
@@ -121,7 +121,7 @@ class ReplicationTest {
 
         assertThat(produced.orTimeout(20, TimeUnit.SECONDS).join().error).isEqualTo(Errors.NONE);
         assertThat(values(log(two))).containsExactly("a", "b", "c");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(log(two).highWatermark()).isEqualTo(3));
         assertThat(log(two).latestEpoch()).hasValue(1);
     }
@@ -140,7 +140,7 @@ class ReplicationTest {
     void aFollowerThatCatchesUpIsProposed() {
         elect(1, 1, 1);
         append(one, "a");
-        await().atMost(PATIENCE).until(() -> one.controller.waiting() == 1);
+        await().atMost(TIMEOUT).until(() -> one.controller.waiting() == 1);
         assertThat(one.controller.proposedIsr()).containsExactly(1, 2);
     }
 
@@ -194,14 +194,14 @@ class ReplicationTest {
     void aFollowerBelowTheLeadersStartBeginsAnew() {
         elect(1, 1, 1);
         append(one, "a", "b", "c");
-        await().atMost(PATIENCE).until(() -> log(one).highWatermark() == 3);
+        await().atMost(TIMEOUT).until(() -> log(one).highWatermark() == 3);
         log(one).roll();
         log(one).maybeIncrementLogStartOffset(2, LogStartOffsetIncrementReason.ClientRecordDeletion);
         two.stopReplica(-2, true);
 
         two.leaderAndIsr(state(1, 1, 10, List.of(1)).setReplicas(List.of(1, 2)));
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(log(two).logEndOffset()).isEqualTo(3));
         assertThat(log(two).logStartOffset()).isEqualTo(2);
     }
@@ -228,7 +228,7 @@ class ReplicationTest {
         start(60_000);
         var other = new TopicPartition("orders", 1);
         elect(1, 1, 1, 2);
-        await().atMost(PATIENCE).until(() -> serverOne.lastWaitMs == 60_000);
+        await().atMost(TIMEOUT).until(() -> serverOne.lastWaitMs == 60_000);
         for (TestBroker broker : List.of(one, two)) {
             broker.replicas
                     .leaderAndIsr(broker.request(
@@ -255,13 +255,13 @@ class ReplicationTest {
                         .join();
             }
         }
-        await().atMost(PATIENCE).until(() -> serverOne.lastWaitMs == 60_000);
+        await().atMost(TIMEOUT).until(() -> serverOne.lastWaitMs == 60_000);
 
         int before = serverOne.fetches.get();
         var next = state(1, 2, 20, List.of(1, 2)).setReplicas(List.of(1, 2));
         two.leaderAndIsr(next);
         // Until the brief fetches after an assignment are over.
-        await().atMost(PATIENCE).until(() -> serverOne.fetches.get() >= before + 2 && serverOne.lastWaitMs > 10);
+        await().atMost(TIMEOUT).until(() -> serverOne.fetches.get() >= before + 2 && serverOne.lastWaitMs > 10);
         one.leaderAndIsr(next);
 
         assertThat(produce(one, -1, "a").orTimeout(20, TimeUnit.SECONDS).join().error)
@@ -281,9 +281,9 @@ class ReplicationTest {
                     .join();
         }
         append(one, "a", "b");
-        await().atMost(PATIENCE).until(() -> log(two).logEndOffset() == 2);
+        await().atMost(TIMEOUT).until(() -> log(two).logEndOffset() == 2);
         append(one, "c");
-        await().atMost(PATIENCE).until(() -> log(two).logEndOffset() == 3);
+        await().atMost(TIMEOUT).until(() -> log(two).logEndOffset() == 3);
         assertThat(serverOne.namedFirst).containsExactlyInAnyOrder(PARTITION, other);
     }
 

@@ -181,7 +181,7 @@ class RoleChangesTest {
     })
     void aProduceThatWaitsForThisBrokersRole(Change change, Errors expected) throws Exception {
         followIn(2);
-        partition.leaderAnswers(false);
+        partition.setLeaderResponding(false);
         var role = broker.replicas.appends().awaitRoles(List.of(PARTITION));
 
         make(change);

@@ -10,10 +10,10 @@ import java.net.InetSocketAddress;
  */
 public interface AdminEndpoint {
     /**
-     * Starts to serve, also while the broker still starts.
+     * Starts serving. The broker may still be starting.
      *
      * @param address the host as it was configured, and the port; 0 stands for any free one
-     * @return ends it
+     * @return the handle that stops the endpoint
      * @throws java.io.IOException when the address cannot be used
      */
     Running serve(InetSocketAddress address, BrokerInsight broker) throws java.io.IOException;

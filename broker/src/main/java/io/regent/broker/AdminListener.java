@@ -23,7 +23,7 @@ record AdminListener(BrokerConfig config, ShutdownStack parts) {
                 ServiceLoader.load(AdminEndpoint.class).findFirst();
         if (endpoint.isEmpty()) {
             LOG.warn(
-                    "{} has no effect, as Regent's module view is not on the class path",
+                    "{} has no effect, because Regent's view module is not on the class path",
                     RegentConfigs.ADMIN_LISTENER_CONFIG);
             return;
         }

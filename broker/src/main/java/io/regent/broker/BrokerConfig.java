@@ -105,7 +105,7 @@ public final class BrokerConfig extends AbstractConfig {
         return config;
     }
 
-    /** Kafka refuses them. Here they are left out with a warning, since a file that has worked once goes on working. */
+    /** Kafka rejects invalid values for one listener. Regent drops them with a warning, since earlier releases accepted such files. */
     private static Map<String, String> withoutInvalidListenerValues(Map<String, String> properties) {
         Map<String, String> valid = new HashMap<>(properties);
         properties.forEach((key, value) -> {
@@ -142,7 +142,7 @@ public final class BrokerConfig extends AbstractConfig {
         return parse(properties);
     }
 
-    /** With a configured id under both of its keys, as Kafka shows it to clients and plug-ins. */
+    /** This configuration with the id under both of its keys, as Kafka shows it to clients and plug-ins. */
     BrokerConfig withBothIds() {
         if (getInt(ServerConfigs.BROKER_ID_CONFIG).equals(getInt(KRaftConfigs.NODE_ID_CONFIG))) {
             return this;
@@ -362,12 +362,12 @@ public final class BrokerConfig extends AbstractConfig {
         return getString(RegentConfigs.FAILURE_DETECTION_CONFIG).equals(RegentConfigs.FAILURE_DETECTION_CONNECTION);
     }
 
-    /** After how long without a response a peer counts as dead; 0 if no heartbeats are sent. */
+    /** After how long without a response this node alone declares a hung peer dead; 0 for never. */
     public long heartbeatTimeoutMs() {
         return getLong(RegentConfigs.HEARTBEAT_TIMEOUT_MS_CONFIG);
     }
 
-    /** After how long without a response to most of the others a node counts as dead; 0 if silence is not reported. */
+    /** After how long without a response this node reports a peer as silent; 0 for never. */
     public long silenceTimeoutMs() {
         return failureDetectionByConnection() ? getLong(RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG) : 0;
     }
@@ -377,7 +377,7 @@ public final class BrokerConfig extends AbstractConfig {
         return getBoolean(RegentConfigs.UNSAFE_FAILOVER_ENABLE_CONFIG);
     }
 
-    /** Where to serve HTTP to those who look at the broker, not resolved; empty if nowhere. */
+    /** The unresolved address of the admin endpoint; empty if it is disabled. */
     public Optional<InetSocketAddress> adminListener() {
         return RegentConfigs.adminListener(getString(RegentConfigs.ADMIN_LISTENER_CONFIG));
     }

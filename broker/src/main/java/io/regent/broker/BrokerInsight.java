@@ -15,14 +15,14 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 
 /**
- * What an {@link AdminEndpoint} may read of a broker. Any thread; no call waits.
+ * What an {@link AdminEndpoint} may read of a broker. Any thread; no call blocks.
  *
  * @param hosts the names and addresses under which the broker is known to clients
  * @param isServing whether the broker handles requests, and is not about to stop
- * @param listener the one whose addresses describe brokers
+ * @param listener the listener whose addresses are shown for brokers
  * @param metadata the cluster, as the controller announced it
  * @param sensors quotas, groups and connections; the other metrics are in Kafka's Yammer registry
- * @param reassignments requests the reassignments that run now
+ * @param reassignments requests the reassignments in progress
  * @param transactions requests the open transactions that this broker coordinates
  */
 public record BrokerInsight(
@@ -55,8 +55,8 @@ public record BrokerInsight(
     /**
      * A partition that moves to other brokers.
      *
-     * @param bytesDone what the added replicas have
-     * @param bytesToDo what they lack
+     * @param bytesDone the bytes that the added replicas have copied
+     * @param bytesToDo the bytes that they still have to copy
      */
     public record Reassignment(
             String topic,

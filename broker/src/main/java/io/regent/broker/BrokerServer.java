@@ -51,7 +51,7 @@ public final class BrokerServer {
     /**
      * Starts a broker. Returns when it handles requests.
      *
-     * @throws StartupException with the reason in one line: ZooKeeper does not answer, a port is in use, a log directory
+     * @throws StartupException with the reason in one line: ZooKeeper is unreachable, a port is in use, a log directory
      *     belongs to another broker, or another broker has the id. Everything that was started has been stopped then.
      */
     public static BrokerServer start(BrokerConfig config) {
@@ -117,7 +117,7 @@ public final class BrokerServer {
         return running.registration().id();
     }
 
-    /** A title for people: the node's id and its role in the cluster. */
+    /** The node's id and its role in the cluster, for messages. */
     public String title() {
         if (!config.hasBrokerRole()) {
             return "Controller " + brokerId()
@@ -149,7 +149,7 @@ public final class BrokerServer {
     }
 
     /**
-     * Moves this broker's leaders to others if possible, then stops all parts in order and marks the logs as cleanly shut down.
+     * Moves this broker's leaders to others if possible, then stops all parts and marks the logs as cleanly shut down.
      * Takes a limited time. A second call waits for the first.
      */
     public void shutdown() {
@@ -192,7 +192,7 @@ public final class BrokerServer {
     }
 
     /**
-     * Lets the broker hang, as SIGSTOP does with its process: the system still accepts connections, but nothing is answered or sent,
+     * Makes the broker hang, as SIGSTOP does to its process: the system still accepts connections, but no request or response is sent,
      * and the ZooKeeper session expires in time. Ends with {@link #resume}, {@link #shutdown} or {@link #kill}. For tests.
      */
     public void hang() {
@@ -223,9 +223,12 @@ public final class BrokerServer {
         try {
             running.metrics().become(BrokerState.SHUTTING_DOWN);
             Thread closing = Thread.ofPlatform().daemon().name("broker-close").start(this::closeParts);
-            LOG.error("{} ends: {}", title(), reason);
+            LOG.error("{} is stopping because of a fatal error: {}", title(), reason);
             if (!closing.join(CLOSE_TIMEOUT)) {
-                LOG.warn("Not all parts of {} ended within {} s", title(), CLOSE_TIMEOUT.toSeconds());
+                LOG.warn(
+                        "{} did not close all its parts within {} s and no longer waits for them",
+                        title(),
+                        CLOSE_TIMEOUT.toSeconds());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

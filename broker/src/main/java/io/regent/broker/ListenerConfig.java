@@ -102,7 +102,7 @@ public record ListenerConfig(
             String protocol = entry.substring(colon + 1).trim().toUpperCase(Locale.ROOT);
             if (!SecurityProtocol.names().contains(protocol)) {
                 problems.add(key + ": listener " + name.value() + " has the unknown security protocol '" + protocol
-                        + "'; known are " + new TreeSet<>(SecurityProtocol.names()));
+                        + "'; the known protocols are " + new TreeSet<>(SecurityProtocol.names()));
             } else {
                 protocols.put(name, SecurityProtocol.forName(protocol));
             }
@@ -190,7 +190,7 @@ public record ListenerConfig(
             String name = endpoint.listenerName().orElseThrow();
             if (endpoint.host().equals("0.0.0.0")) {
                 problems.add(key + ": listener " + name + " would advertise the address " + endpoint.host()
-                        + ", which nobody can connect to; set " + SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG
+                        + ", which no client can connect to; set " + SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG
                         + " to a routable address");
             }
             if (!boundNames.contains(name)) {
@@ -219,7 +219,8 @@ public record ListenerConfig(
             String key = source.interBrokerProtocol() == null
                     ? ReplicationConfigs.INTER_BROKER_LISTENER_NAME_CONFIG
                     : ReplicationConfigs.INTER_BROKER_SECURITY_PROTOCOL_CONFIG;
-            problems.add(key + ": " + interBroker.value() + " is not an advertised listener; there are " + names);
+            problems.add(key + ": " + interBroker.value()
+                    + " is not an advertised listener; the advertised listeners are " + names);
         }
     }
 

@@ -17,53 +17,59 @@ public final class RegentConfigs {
     public static final String FAILURE_DETECTION_CONNECTION = "connection";
     public static final String FAILURE_DETECTION_SESSION = "session";
     private static final String FAILURE_DETECTION_DOC =
-            "How the death of a broker or of the controller is noticed. With "
-                    + "'connection', a node whose established connection closed and whose advertised listener then refuses "
-                    + "connections is taken for dead, and what its process left in ZooKeeper is deleted at once. With 'session', "
-                    + "only the end of its ZooKeeper session counts, as in Apache Kafka.";
+            "How nodes detect that a broker or the controller has failed. With 'connection', a node is declared "
+                    + "dead, and its ephemeral znodes are deleted, as soon as a connection to it has closed and its "
+                    + "advertised listener refuses new ones. Nodes also exchange heartbeats to detect hangs and network "
+                    + "failures. With 'session', a node is dead only when its ZooKeeper session ends, as in Apache Kafka.";
 
     public static final String HEARTBEAT_TIMEOUT_MS_CONFIG = "regent.failure.heartbeat.timeout.ms";
     private static final String HEARTBEAT_TIMEOUT_MS_DOC =
-            "After how many milliseconds a node hangs whose kernel accepts "
-                    + "connections and whose process answers nothing; what it left in ZooKeeper is deleted then, as if it had died. "
-                    + "0, the default, sends no heartbeats: a process that hangs counts as dead when its ZooKeeper session expires.";
+            "How long a node that still accepts connections may leave heartbeats without a response before a "
+                    + "single peer declares it dead, in milliseconds. This is meant for clusters with too few Regent nodes "
+                    + "to vote. With 0, the default, no peer decides alone: heartbeats are still sent, and a hung node is "
+                    + "detected by regent.failure.silence.timeout.ms, or else when its ZooKeeper session expires.";
 
     public static final String SILENCE_TIMEOUT_MS_CONFIG = "regent.failure.silence.timeout.ms";
     static final long DEFAULT_SILENCE_TIMEOUT_MS = 2_000;
     private static final String SILENCE_TIMEOUT_MS_DOC =
-            "A node that answers none of its peers for this many milliseconds counts as dead if more than half of them, and "
-                    + "at least two, say so. 0 turns this off: then only the end of its ZooKeeper session shows that a host or a "
-                    + "network has failed.";
+            "How long a node may leave a peer's heartbeats without a response before that peer reports it as "
+                    + "silent, in milliseconds. The node is declared dead when more than half of its peers, and at least "
+                    + "two, report it. With 0, nothing is reported, and a failed host or network is detected only when the "
+                    + "node's ZooKeeper session expires.";
 
     public static final String UNSAFE_FAILOVER_ENABLE_CONFIG = "regent.failure.unsafe.failover.enable";
     private static final String UNSAFE_FAILOVER_ENABLE_DOC =
-            "Whether the controller moves the leaders of a silent Apache Kafka broker whose host accepts no connections, before its "
-                    + "ZooKeeper session ends. If clients still reach that broker, the records that it acknowledges with acks=1 are lost.";
+            "Whether the controller moves leadership away from a silent Apache Kafka broker whose host accepts no"
+                    + " connections, without waiting for its ZooKeeper session to expire. If clients can still reach that "
+                    + "broker, the records that it acknowledges with acks=1 are lost.";
 
     public static final String LEADER_RECOVERY_TIMEOUT_MS_CONFIG = "regent.leader.recovery.timeout.ms";
     private static final String LEADER_RECOVERY_TIMEOUT_MS_DOC =
-            "How long a partition stays without a leader for a replica that is offline, when no live replica is known to have "
-                    + "all records. After that the longest of the other logs leads.";
+            "How long a leaderless partition waits for its offline replicas when no live replica is known to have"
+                    + " all records, in milliseconds. After that, the replica with the longest log among the others becomes"
+                    + " the leader.";
 
     /** Shorter timeouts would be exceeded by ordinary pauses of a garbage collector or a busy machine. */
-    static final long MIN_ANSWER_TIMEOUT_MS = 500;
+    static final long MIN_TIMEOUT_MS = 500;
 
     public static final String CONTROLLER_PREFERRED_CONFIG = "regent.controller.preferred";
-    private static final String CONTROLLER_PREFERRED_DOC = "Whether this node replaces an active controller that is "
-            + "not preferred. Of several preferred nodes, the first one stays the active controller.";
+    private static final String CONTROLLER_PREFERRED_DOC =
+            "Whether this node takes over from an active controller that is not preferred. A preferred controller"
+                    + " is never replaced by another preferred node.";
 
     public static final String NODE_ROLES_CONFIG = "regent.node.roles";
     public static final String ROLE_BROKER = "broker";
     public static final String ROLE_CONTROLLER = "controller";
-    private static final String NODE_ROLES_DOC = "What this node may do: 'broker' stores and serves partitions, "
-            + "'controller' runs for controller. A node with 'controller' alone stores nothing: it needs an "
-            + "id that no broker uses, and no log.dirs.";
+    private static final String NODE_ROLES_DOC =
+            "The roles of this node: 'broker' stores and serves partitions, and 'controller' takes part in "
+                    + "controller elections. A node with only the role 'controller' stores nothing: it needs an id that no "
+                    + "broker uses, and no log.dirs.";
 
     public static final String ADMIN_LISTENER_CONFIG = "regent.admin.listener";
     private static final String ADMIN_LISTENER_DOC =
-            "Where the broker serves its metrics, its health and the live page "
-                    + "over HTTP, as host:port. Whoever reaches it can read the names of topics and clients, and change nothing. "
-                    + "Empty, the default, turns it off.";
+            "The address, as host:port, at which the broker serves metrics, health checks and the live page over "
+                    + "HTTP. The endpoint is read-only and has no authentication: anyone who can reach it sees the names of"
+                    + " topics and clients. Empty, the default, disables it.";
     private static final String NO_ADDRESS =
             "must be host:port, such as 127.0.0.1:9600; the host 0.0.0.0 stands for all interfaces";
 
@@ -83,7 +89,7 @@ public final class RegentConfigs {
                         ConfigDef.Type.LONG,
                         0,
                         ConfigDef.LambdaValidator.with(
-                                RegentConfigs::checkAnswerTimeout, () -> "0, or at least " + MIN_ANSWER_TIMEOUT_MS),
+                                RegentConfigs::checkTimeout, () -> "0, or at least " + MIN_TIMEOUT_MS),
                         ConfigDef.Importance.LOW,
                         HEARTBEAT_TIMEOUT_MS_DOC)
                 .define(
@@ -91,14 +97,14 @@ public final class RegentConfigs {
                         ConfigDef.Type.LONG,
                         DEFAULT_SILENCE_TIMEOUT_MS,
                         ConfigDef.LambdaValidator.with(
-                                RegentConfigs::checkAnswerTimeout, () -> "0, or at least " + MIN_ANSWER_TIMEOUT_MS),
+                                RegentConfigs::checkTimeout, () -> "0, or at least " + MIN_TIMEOUT_MS),
                         ConfigDef.Importance.MEDIUM,
                         SILENCE_TIMEOUT_MS_DOC)
                 .define(
                         LEADER_RECOVERY_TIMEOUT_MS_CONFIG,
                         ConfigDef.Type.LONG,
                         ControllerSettings.DEFAULT_RECOVERY_TIMEOUT_MS,
-                        ConfigDef.Range.atLeast(MIN_ANSWER_TIMEOUT_MS),
+                        ConfigDef.Range.atLeast(MIN_TIMEOUT_MS),
                         ConfigDef.Importance.MEDIUM,
                         LEADER_RECOVERY_TIMEOUT_MS_DOC)
                 .define(
@@ -131,9 +137,9 @@ public final class RegentConfigs {
     }
 
     /**
-     * The address in a value of {@link #ADMIN_LISTENER_CONFIG}, not resolved; empty when it is turned off.
+     * The address in a value of {@link #ADMIN_LISTENER_CONFIG}, unresolved; empty if the endpoint is disabled.
      *
-     * @throws ConfigException when it is no address
+     * @throws ConfigException if the value is not an address
      */
     static Optional<InetSocketAddress> adminListener(String value) {
         if (value == null || value.isEmpty()) {
@@ -150,9 +156,9 @@ public final class RegentConfigs {
         throw new ConfigException(ADMIN_LISTENER_CONFIG, value, NO_ADDRESS);
     }
 
-    private static void checkAnswerTimeout(String name, Object value) {
-        if (value instanceof Long timeoutMs && timeoutMs != 0 && timeoutMs < MIN_ANSWER_TIMEOUT_MS) {
-            throw new ConfigException(name, value, "must be 0, or at least " + MIN_ANSWER_TIMEOUT_MS);
+    private static void checkTimeout(String name, Object value) {
+        if (value instanceof Long timeoutMs && timeoutMs != 0 && timeoutMs < MIN_TIMEOUT_MS) {
+            throw new ConfigException(name, value, "must be 0, or at least " + MIN_TIMEOUT_MS);
         }
     }
 }

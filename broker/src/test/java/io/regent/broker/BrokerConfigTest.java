@@ -103,7 +103,7 @@ class BrokerConfigTest {
         assertThatThrownBy(() -> with("regent.failure.detection", "session", key, "3000"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(key + "=3000")
-                .hasMessageContaining("only ZooKeeper sessions count");
+                .hasMessageContaining("only ZooKeeper sessions detect failures");
         assertThat(with(key, "3000").getLong(key)).isEqualTo(3_000);
         assertThat(with("regent.failure.detection", "session", key, "0").getLong(key))
                 .isZero();
@@ -114,7 +114,7 @@ class BrokerConfigTest {
         assertThatThrownBy(() -> with("regent.node.roles", "broker", "regent.controller.preferred", "true"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("regent.controller.preferred=true")
-                .hasMessageContaining("never rules");
+                .hasMessageContaining("cannot become the controller");
     }
 
     @Test
@@ -206,7 +206,7 @@ class BrokerConfigTest {
     void aCommaInThePathOfZooKeeperIsAWarning() {
         assertThat(warningsOf(() -> with("zookeeper.connect", "zk1:2181/kafka,zk2:2181/kafka")))
                 .singleElement(InstanceOfAssertFactories.STRING)
-                .contains("zookeeper.connect=zk1:2181/kafka,zk2:2181/kafka", "the path has a comma");
+                .contains("zookeeper.connect=zk1:2181/kafka,zk2:2181/kafka", "the chroot contains a comma");
         assertThat(warningsOf(() -> with("zookeeper.connect", "zk1:2181,zk2:2181/kafka")))
                 .isEmpty();
     }

@@ -46,7 +46,7 @@ final class BrokerClasses {
         } catch (InvocationTargetException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("the testkit's jar is not whole", e);
+            throw new LinkageError("the testkit's jar is incomplete", e);
         }
     }
 }

@@ -5,7 +5,7 @@ import java.util.Map;
 /** The properties of brokers that a cluster sets itself. */
 final class OwnProperties {
     private static final String LISTENERS = "every broker listens on 127.0.0.1; see firstPort(...)";
-    private static final String LOGS = "the logs are in a directory that goes with the cluster";
+    private static final String LOGS = "the logs are in a directory that is deleted when the cluster closes";
 
     private static final Map<String, String> REASONS = Map.of(
             "broker.id", "the brokers are numbered from 1 on",

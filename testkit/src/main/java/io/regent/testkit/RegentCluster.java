@@ -30,12 +30,12 @@ public final class RegentCluster implements AutoCloseable {
         this.running = new AtomicReference<>(running);
     }
 
-    /** A cluster of three brokers with a ZooKeeper of its own, unless the builder is told otherwise. */
+    /** A cluster of three brokers with a ZooKeeper of its own, by default. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** Says what cluster to start. Not thread-safe. It can start several clusters, one after another. */
+    /** Describes the cluster to start. Not thread-safe. It can start several clusters, one after another. */
     public static final class Builder {
         private final Map<String, String> properties = new LinkedHashMap<>();
         private int brokers = 3;
@@ -50,7 +50,7 @@ public final class RegentCluster implements AutoCloseable {
          */
         public Builder brokers(int count) {
             if (count < 1) {
-                throw new IllegalArgumentException("a cluster has at least one broker, not " + count);
+                throw new IllegalArgumentException("a cluster needs at least one broker, not " + count);
             }
             brokers = count;
             return this;
@@ -82,7 +82,7 @@ public final class RegentCluster implements AutoCloseable {
          * and written at once.
          *
          * @throws IllegalArgumentException if a property is wrong, with the broker's own message
-         * @throws IllegalStateException if a broker cannot start, with its own reason, as that ZooKeeper does not answer. Nothing is
+         * @throws IllegalStateException if a broker cannot start, with its own reason, such as an unreachable ZooKeeper. Nothing is
          *     left of the cluster in either case.
          */
         public RegentCluster start() {
@@ -107,7 +107,7 @@ public final class RegentCluster implements AutoCloseable {
     /**
      * The id of the active controller. Waits while there is none, as after {@link #killController}, for a minute at most.
      *
-     * @throws IllegalStateException if there is none then, or no broker that could tell
+     * @throws IllegalStateException if there is still none then, or no broker is running
      */
     public int controllerId() {
         return running().controllerId();
@@ -125,8 +125,7 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Ends a broker as {@code kill -9} ends its process. Its connections break and its port refuses new ones. It takes no leave: there
-     * is no controlled shutdown, its ZooKeeper session stays until it expires, and its logs have to be recovered at the next start.
+     * Ends a broker as {@code kill -9} ends its process. Its connections break and its port refuses new ones. There is no controlled shutdown, its ZooKeeper session stays until it expires, and its logs have to be recovered at the next start.
      * Returns when all its threads have ended, which takes a few tenths of a second; the others take over meanwhile.
      *
      * @throws IllegalStateException if the broker is down
@@ -136,8 +135,7 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Lets a broker hang as SIGSTOP does with its process. New connections are accepted, but nothing is answered, nothing is fetched or
-     * sent, and its ZooKeeper session expires after {@code zookeeper.session.timeout.ms}. Only what needs neither the network nor a
+     * Makes a broker hang, as SIGSTOP does to its process. New connections are accepted, but no request or response is sent, and its ZooKeeper session expires after {@code zookeeper.session.timeout.ms}. Only what needs neither the network nor a
      * clock still runs inside.
      *
      * @throws IllegalStateException if the broker is down, or hangs
@@ -147,7 +145,7 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Brings a broker back: one that was killed starts, and one that hangs goes on as after SIGCONT. Returns when all others know it.
+     * Brings a broker back: one that was killed starts, and one that hangs continues as after SIGCONT. Returns when all others know it.
      *
      * @throws IllegalStateException if the broker runs, or cannot start
      */

@@ -143,9 +143,9 @@ class RegentClusterTest {
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessage("there is no broker " + unknown + " in this cluster, only [1, 2]");
             }
-            refused(() -> cluster.start(1), "broker 1 runs already");
+            refused(() -> cluster.start(1), "broker 1 is already running");
             cluster.hang(1);
-            refused(() -> cluster.hang(1), "broker 1 hangs already");
+            refused(() -> cluster.hang(1), "broker 1 is already hanging");
             cluster.kill(1);
             refused(() -> cluster.kill(1), "broker 1 is down");
             refused(() -> cluster.hang(1), "broker 1 is down");

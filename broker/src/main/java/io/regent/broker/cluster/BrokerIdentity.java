@@ -47,7 +47,7 @@ public final class BrokerIdentity {
         try {
             return LogManager.storedBrokerId(dirs);
         } catch (IOException e) {
-            throw new StartupException("the broker id in a log directory cannot be read: " + e.getMessage());
+            throw new StartupException("cannot read the broker id from a log directory: " + e.getMessage());
         }
     }
 

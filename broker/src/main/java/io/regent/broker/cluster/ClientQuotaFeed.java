@@ -42,7 +42,11 @@ record ClientQuotaFeed(EntityType type, ClientQuotas quotas) implements EntityCo
                 default -> throw new IllegalArgumentException("no quotas are set for " + type);
             }
         } catch (ConfigException | UnknownHostException bad) {
-            LOG.error("The quotas of {} {} are not applied: {}", type, name, bad.getMessage());
+            LOG.error(
+                    "Cannot apply the quotas of {} {}: {}. The previous quotas stay in force",
+                    type,
+                    name,
+                    bad.getMessage());
         }
     }
 

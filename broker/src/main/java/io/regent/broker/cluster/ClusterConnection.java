@@ -58,7 +58,7 @@ public record ClusterConnection(
     /** Why a node cannot take part in a cluster whose {@code /controller} is a KRaft controller. */
     static String ledByKRaft(int controllerId) {
         return "KRaft controller " + controllerId + " leads this cluster, which is being migrated to KRaft or has been."
-                + " Regent takes no part in that; docs/guide/leaving.md says how to go back";
+                + " Regent does not support KRaft; docs/guide/leaving.md explains how to return to Apache Kafka";
     }
 
     /** Whether ZooKeeper can be reached now. */

@@ -27,11 +27,11 @@ import org.slf4j.LoggerFactory;
 public final class ControlledShutdownRequester {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdownRequester.class);
     /** Longer than a new controller needs to take over and respond. After this timeout the request is repeated. */
-    private static final long TRY_TIMEOUT_MS = 10_000;
+    private static final long ATTEMPT_TIMEOUT_MS = 10_000;
 
     private static final long CONNECTION_CHECK_MS = 200;
 
-    /** For clients to learn of the new leaders here, and to reach them before a change of the controller competes with that. */
+    /** Time for clients to learn the new leaders from this broker and reach them, before a controller failover adds load. */
     private static final long HANDOVER_MS = 300;
 
     private final int brokerId;
@@ -77,17 +77,20 @@ public final class ControlledShutdownRequester {
                 ApiKeys.CONTROLLED_SHUTDOWN.latestVersion());
         try {
             ControlledShutdownResponse response = (ControlledShutdownResponse)
-                    whileConnected(channel.send(request, TRY_TIMEOUT_MS)).responseBody();
+                    whileConnected(channel.send(request, ATTEMPT_TIMEOUT_MS)).responseBody();
             int remaining = response.data().remainingPartitions().size();
             if (response.error() == Errors.NONE && remaining == 0) {
                 LOG.info("The controller has moved all leaders away");
                 return true;
             }
-            LOG.info("Controlled shutdown is not done yet: {}, {} leaders remain", response.error(), remaining);
+            LOG.info(
+                    "Controlled shutdown is incomplete (error {}): this broker still leads {} partitions",
+                    response.error(),
+                    remaining);
         } catch (ExecutionException e) {
-            LOG.info("Controlled shutdown was not answered: {}", e.getCause().toString());
+            LOG.info("The controlled shutdown request failed: {}", e.getCause().toString());
         } catch (CancellationException e) {
-            LOG.info("Controlled shutdown was not answered before ZooKeeper was lost");
+            LOG.info("Abandoned the controlled shutdown request, because the connection to ZooKeeper was lost");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -99,17 +102,17 @@ public final class ControlledShutdownRequester {
      *
      * @throws CancellationException when the connection to ZooKeeper is lost first
      */
-    private ClientResponse whileConnected(CompletableFuture<ClientResponse> answer)
+    private ClientResponse whileConnected(CompletableFuture<ClientResponse> response)
             throws ExecutionException, InterruptedException {
         while (zookeeperConnected.getAsBoolean()) {
             try {
-                return answer.get(CONNECTION_CHECK_MS, TimeUnit.MILLISECONDS);
+                return response.get(CONNECTION_CHECK_MS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                LOG.trace("Not answered yet", e);
+                LOG.trace("Still waiting for the controlled shutdown response", e);
             }
         }
-        answer.cancel(false);
-        return answer.get();
+        response.cancel(false);
+        return response.get();
     }
 
     private static boolean pause(long pauseMs) {

@@ -143,7 +143,7 @@ final class EntityConfigCache {
         try {
             listener.configured(name, config.overrides());
         } catch (RuntimeException e) {
-            LOG.error("The configuration in {} has not taken effect", ConfigZnode.path(type, name), e);
+            LOG.error("Failed to apply the configuration in {}", ConfigZnode.path(type, name), e);
         }
     }
 
@@ -172,7 +172,7 @@ final class EntityConfigCache {
                 missing.isEmpty()
                         ? ""
                         : "ZooKeeper has no configuration of the topics " + missing
-                                + "; what was known stays in force");
+                                + "; their last known configuration stays in force");
     }
 
     private void warn(String warning) {

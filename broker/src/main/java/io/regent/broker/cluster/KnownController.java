@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What this node knows of the controller, from its own one and from ZooKeeper. Any thread. */
+/** What this node knows of the controller, from its local controller and from ZooKeeper. Any thread. */
 record KnownController(ControllerNode node, ClusterZnodes znodes) implements BrokerInsight.ControllerInsight {
     @Override
     public int epoch() {

@@ -43,7 +43,7 @@ import org.apache.kafka.server.common.MetadataVersion;
  * <p>Thread-safe; no call blocks.
  */
 public final class LocalControllerNode implements LocalController, AutoCloseable {
-    /** A system property for benchmarks, which show with it what the warm-up gains, and for tests. */
+    /** The system property that disables the JIT warm-up, for benchmarks and tests. */
     private static final String NO_WARM_UP = "regent.no.warm.up";
 
     private final ControllerNode node;

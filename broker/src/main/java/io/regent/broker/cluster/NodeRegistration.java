@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #epoch}, {@link #suspected} and {@link #trusts} are thread-safe; the thread that starts the node registers it once.
  */
 public final class NodeRegistration implements AutoCloseable {
-    /** How long to wait for ZooKeeper to remove the registration. After that it goes when the session ends. */
+    /** How long to wait for ZooKeeper to remove the registration. Otherwise it is removed when the session ends. */
     private static final long REMOVAL_WAIT_MS = 2_000;
 
-    /** The time for peers to learn that the node has left, so that they do not take it for dead when its listeners close. */
+    /** The time for peers to learn that the node has left, so that they do not declare it dead when its listeners close. */
     private static final long PEER_NOTICE_MS = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRegistration.class);
@@ -74,7 +74,7 @@ public final class NodeRegistration implements AutoCloseable {
                     + (config.hasBrokerRole()
                             ? "A broker cannot have the id of a controller-only node"
                             : "A controller-only node needs an id that no broker uses")
-                    + "; one that an earlier process of this node left goes with its ZooKeeper session");
+                    + ". If an earlier process of this node left the znode, wait until its ZooKeeper session expires");
         }
     }
 
@@ -102,7 +102,8 @@ public final class NodeRegistration implements AutoCloseable {
                     .get(REMOVAL_WAIT_MS, TimeUnit.MILLISECONDS);
             removed = true;
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("ZooKeeper has not confirmed the end of the registration, which goes with the session");
+            LOG.info(
+                    "ZooKeeper did not confirm the removal of this node's registration; it is removed when the session ends");
         }
     }
 

@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which partitions are being reassigned, and how far their new replicas have come: from the controller, and from the
+ * Finds out which partitions are being reassigned, and the progress of their new replicas: from the controller, and from the
  * brokers that have the replicas.
  *
  * <p>Any thread may call {@link #read}. It requests sizes from one broker after the other, on a thread of its own.
@@ -65,7 +65,7 @@ public final class RunningReassignments implements AutoCloseable {
                 "broker-" + brokerId + "-reassignments", listener, config.controllerSocketTimeoutMs(), Time.SYSTEM);
     }
 
-    /** Fails when no controller answers in time. A replica whose broker does not answer counts as empty. */
+    /** Fails if no controller responds in time. A replica whose broker does not respond counts as empty. */
     public CompletableFuture<List<Reassignment>> read() {
         ListPartitionReassignmentsRequest.Builder request = new ListPartitionReassignmentsRequest.Builder(
                 new ListPartitionReassignmentsRequestData().setTimeoutMs(TIMEOUT_MS));
@@ -131,7 +131,7 @@ public final class RunningReassignments implements AutoCloseable {
                     brokers.send(broker, new DescribeLogDirsRequest.Builder(wanted), BlockingSender.Interruption.NONE)
                             .responseBody();
         } catch (IOException | ApiException e) {
-            LOG.debug("{} does not tell the size of its replicas", broker, e);
+            LOG.debug("Cannot read the replica sizes of broker {}; they count as empty", broker, e);
             return;
         }
         for (DescribeLogDirsResponseData.DescribeLogDirsResult dir :

@@ -63,7 +63,9 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     public Properties forFoundLog(String topic) {
         Optional<Map<String, String>> known = cache.lastKnown(topic);
         if (known.isEmpty()) {
-            LOG.warn("ZooKeeper has no configuration of topic {}; its logs delete nothing until it has one", topic);
+            LOG.warn(
+                    "ZooKeeper has no configuration of topic {}; retention and compaction are suspended until it has one",
+                    topic);
             return untilKnown(topic);
         }
         return properties(known.get());
@@ -92,7 +94,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
             }
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
-                    "The configuration of topic {} cannot be read yet; its new logs delete nothing until then",
+                    "Cannot read the configuration of topic {}; retention and compaction of its new logs are suspended until a retry succeeds",
                     topic,
                     e);
             lastFailure = Optional.of(new Memo(topic, System.nanoTime()));
@@ -120,7 +122,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     @Override
     public void configured(String topic, Map<String, String> overrides) {
         logs.updateConfig(topic, properties(overrides));
-        LOG.info("Topic {} is now configured with {}", topic, overrides);
+        LOG.info("Applied the configuration of topic {}: {}", topic, overrides);
     }
 
     private static Properties properties(Map<String, String> overrides) {

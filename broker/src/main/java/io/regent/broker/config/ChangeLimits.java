@@ -12,7 +12,7 @@ import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
 
-/** What Apache Kafka demands of a change at run time, beyond a valid result. Pure. */
+/** The limits that Apache Kafka sets on a dynamic change, beyond a valid result. Pure. */
 final class ChangeLimits {
     /** Sizes of thread pools, which go up or down by a factor of two at a time. */
     private static final List<String> THREADS = List.of(
@@ -23,7 +23,7 @@ final class ChangeLimits {
             ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG,
             CleanerConfig.LOG_CLEANER_THREADS_PROP);
 
-    /** With 0, no client could connect to take the change back. */
+    /** With 0, no client could connect to revert the change. */
     private static final List<String> CONNECTIONS = List.of(
             SocketServerConfigs.MAX_CONNECTIONS_CONFIG, SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG);
 

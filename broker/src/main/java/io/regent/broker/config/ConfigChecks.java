@@ -80,7 +80,7 @@ public final class ConfigChecks {
                 RegentConfigs.CONTROLLER_PREFERRED_CONFIG,
                 true,
                 "a node without the role " + RegentConfigs.ROLE_CONTROLLER + " in " + RegentConfigs.NODE_ROLES_CONFIG
-                        + " never rules");
+                        + " cannot become the controller");
         String version = config.getString(ReplicationConfigs.INTER_BROKER_PROTOCOL_VERSION_CONFIG);
         MetadataVersion parsed = MetadataVersion.fromVersionString(version);
         require(
@@ -88,7 +88,7 @@ public final class ConfigChecks {
                 problems,
                 ReplicationConfigs.INTER_BROKER_PROTOCOL_VERSION_CONFIG,
                 version,
-                "peers must speak " + OLDEST_PEER + " to " + NEWEST_PEER);
+                "it must be between " + OLDEST_PEER + " and " + NEWEST_PEER);
     }
 
     private static void checkBrokerId(BrokerConfig config, List<String> problems) {
@@ -162,7 +162,7 @@ public final class ConfigChecks {
                 "it must be more than 1 MB for each of the " + threads + " cleaner threads");
     }
 
-    /** The first of a key's synonyms that has a value. The others do not count. */
+    /** The first of a key's synonyms that has a value. The others are ignored. */
     private static String inForce(BrokerConfig config, String key) {
         return DynamicKeys.synonyms(key).stream()
                 .filter(each -> config.get(each) != null)
@@ -230,7 +230,7 @@ public final class ConfigChecks {
         require(value == null || value.longValue() >= least, problems, key, value, "it must be at least " + least);
     }
 
-    /** For a timeout of answers that was set although only ZooKeeper sessions count. */
+    /** Rejects a timeout that is set although failures are detected by ZooKeeper sessions alone. */
     private static void requireConnections(BrokerConfig config, String key, List<String> problems) {
         require(
                 config.failureDetectionByConnection() || !config.given().containsKey(key) || config.getLong(key) == 0,
@@ -238,7 +238,7 @@ public final class ConfigChecks {
                 key,
                 config.getLong(key),
                 "with " + RegentConfigs.FAILURE_DETECTION_CONFIG + "=" + RegentConfigs.FAILURE_DETECTION_SESSION
-                        + " only ZooKeeper sessions count");
+                        + " only ZooKeeper sessions detect failures, so remove this key");
     }
 
     private static void require(boolean holds, List<String> problems, String key, Object value, String why) {

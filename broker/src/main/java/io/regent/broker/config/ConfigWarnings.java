@@ -27,7 +27,7 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
 /**
  * Finds settings with which a broker starts, although they do nothing or are probably not intended.
  *
- * <p>Apache Kafka refuses some of them. Regent cannot, since a file that has worked once goes on working. Used once, by one thread.
+ * <p>Apache Kafka refuses some of them. Regent only warns, since earlier releases accepted such files. Used once, by one thread.
  */
 public final class ConfigWarnings {
     /** The bytes that some editors put at the start of a file in UTF-8, read as ISO 8859-1. */
@@ -76,14 +76,15 @@ public final class ConfigWarnings {
                 .toList();
         return ListenerKey.parse(key)
                 .filter(own -> prefixes.stream().noneMatch(key::startsWith))
-                .map(own -> "the keys of its listeners begin with " + String.join(" or ", prefixes));
+                .map(own -> "there is no such listener; the keys of this broker's listeners begin with "
+                        + String.join(" or ", prefixes));
     }
 
     private void checkAddresses() {
         warnIf(
                 config.zookeeperConnect().matches("[^/]*/.*,.*"),
                 ZkConfigs.ZK_CONNECT_CONFIG,
-                "the path has a comma: all after the first / is one path, which stands once, after the last server");
+                "the chroot contains a comma: everything after the first / is the chroot, so write it once, after the last server");
         if (config.advertisedListeners().stream().anyMatch(each -> each.host().equals("::"))) {
             warnings.add("The address :: is advertised, which no other machine can connect to; set "
                     + SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG);
@@ -94,7 +95,7 @@ public final class ConfigWarnings {
         kafkaRefusesIf(
                 config.getInt(CleanerConfig.LOG_CLEANER_THREADS_PROP) == 0,
                 CleanerConfig.LOG_CLEANER_THREADS_PROP,
-                "compaction needs a thread");
+                "compaction needs at least one thread");
         kafkaRefusesIf(
                 config.getLong(CleanerConfig.LOG_CLEANER_MIN_COMPACTION_LAG_MS_PROP)
                         > config.getLong(CleanerConfig.LOG_CLEANER_MAX_COMPACTION_LAG_MS_PROP),
@@ -114,12 +115,12 @@ public final class ConfigWarnings {
                 !KafkaPrincipalSerde.class.isAssignableFrom(
                         config.getClass(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG)),
                 BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG,
-                "the class is no KafkaPrincipalSerde");
+                "the class does not implement KafkaPrincipalSerde");
         for (String key : List.of(ServerConfigs.BROKER_ID_CONFIG, KRaftConfigs.NODE_ID_CONFIG)) {
             kafkaRefusesIf(
                     config.given().containsKey(key) && config.getInt(key) != config.brokerId(),
                     key,
-                    "the id is " + config.brokerId());
+                    "it differs from the broker's id " + config.brokerId());
         }
         for (String key : List.of(
                 SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG,
@@ -128,7 +129,9 @@ public final class ConfigWarnings {
         }
         String overrides = SocketServerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES_CONFIG;
         kafkaRefusesIf(
-                !namesOfMap(overrides).stream().allMatch(Utils::validHostPattern), overrides, "an entry names no host");
+                !namesOfMap(overrides).stream().allMatch(Utils::validHostPattern),
+                overrides,
+                "an entry has an invalid host");
         namesOfMap(SocketServerConfigs.LISTENER_SECURITY_PROTOCOL_MAP_CONFIG);
     }
 
@@ -142,12 +145,12 @@ public final class ConfigWarnings {
         }
     }
 
-    private void kafkaRefusesIf(boolean odd, String key, String why) {
-        warnIf(odd, key, why + "; Apache Kafka would not start with this");
+    private void kafkaRefusesIf(boolean condition, String key, String why) {
+        warnIf(condition, key, why + "; Apache Kafka would not start with this");
     }
 
-    private void warnIf(boolean odd, String key, String why) {
-        if (odd) {
+    private void warnIf(boolean condition, String key, String why) {
+        if (condition) {
             warnings.add(key + "=" + config.get(key) + ": " + why);
         }
     }

@@ -88,20 +88,20 @@ public final class DynamicConfig {
         });
         try {
             ChangeLimits.check(layers.effective(), proposal(proposed, perBroker));
-        } catch (ConfigException impossible) {
-            throw new InvalidRequestException(impossible.getMessage());
+        } catch (ConfigException invalid) {
+            throw new InvalidRequestException(invalid.getMessage());
         }
     }
 
     /**
      * Lets the plug-ins validate values that have passed {@link #check}. Takes as long as they take.
      *
-     * @throws InvalidRequestException if one refuses, or if a new key has no definition and no plug-in can be meant
+     * @throws InvalidRequestException if one refuses, or if a new key is undefined and no plug-in could read it
      */
     public void checkWithPlugins(Map<String, String> stored, Map<String, String> proposed, boolean perBroker) {
         AbstractConfig next = proposal(proposed, perBroker);
         for (String key : proposed.keySet()) {
-            if (!stored.containsKey(key) && isForNobody(key, next)) {
+            if (!stored.containsKey(key) && isUnknown(key, next)) {
                 throw new InvalidRequestException("Unknown broker config name: " + key);
             }
         }
@@ -113,7 +113,7 @@ public final class DynamicConfig {
         }
     }
 
-    private boolean isForNobody(String key, AbstractConfig config) {
+    private boolean isUnknown(String key, AbstractConfig config) {
         return keys.definition(key).isEmpty() && !PluginClasses.mayRead(key, config);
     }
 
@@ -125,8 +125,8 @@ public final class DynamicConfig {
 
     private AbstractConfig proposal(Map<String, String> proposed, boolean perBroker) {
         ConfigLayers now = layers;
-        Map<String, String> sound = usable(proposed, perBroker, false);
-        return effective(now.fixed(), perBroker ? now.ofCluster() : sound, perBroker ? sound : now.ofBroker());
+        Map<String, String> valid = usable(proposed, perBroker, false);
+        return effective(now.fixed(), perBroker ? now.ofCluster() : valid, perBroker ? valid : now.ofBroker());
     }
 
     private void checkOne(String key, String value, boolean perBroker) {
@@ -153,15 +153,18 @@ public final class DynamicConfig {
         }
         try {
             layers = new ConfigLayers(before.fixed(), cluster, broker, effective(before.fixed(), cluster, broker));
-        } catch (ConfigException impossible) {
+        } catch (ConfigException invalid) {
             LOG.error(
-                    "The stored configuration {} {} is not applied: {}",
+                    "Cannot apply the dynamic configuration (all brokers: {}, this broker: {}): {}. The previous configuration stays in force",
                     forLog(cluster),
                     forLog(broker),
-                    impossible.getMessage());
+                    invalid.getMessage());
             return;
         }
-        LOG.info("Brokers are configured with {}, this one with {}", forLog(cluster), forLog(broker));
+        LOG.info(
+                "Applying the dynamic configuration (all brokers: {}, this broker: {})",
+                forLog(cluster),
+                forLog(broker));
         Sets.union(cluster.keySet(), broker.keySet()).forEach(this::warnIfWithoutEffect);
         listeners.forEach(listener -> apply(() -> listener.configured(layers)));
         concerned(before.effective(), layers.effective())
@@ -172,14 +175,16 @@ public final class DynamicConfig {
         try {
             change.run();
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("A part of the broker did not take its configuration", e);
+            LOG.error(
+                    "A component or plug-in failed to apply the dynamic configuration and may still use the previous values",
+                    e);
         }
     }
 
     private void warnIfWithoutEffect(String key) {
         Optional<String> reason =
-                isForNobody(key, layers.effective()) ? Optional.of("it is unknown") : KeysWithoutEffect.reason(key);
-        reason.ifPresent(why -> LOG.warn("Stored configuration {} has no effect on this broker: {}", key, why));
+                isUnknown(key, layers.effective()) ? Optional.of("it is unknown") : KeysWithoutEffect.reason(key);
+        reason.ifPresent(why -> LOG.warn("Dynamic configuration key {} has no effect on this broker: {}", key, why));
     }
 
     private Map<String, String> forLog(Map<String, String> values) {
@@ -194,9 +199,10 @@ public final class DynamicConfig {
             try {
                 checkOne(key, value, perBroker);
                 usable.put(key, value);
-            } catch (InvalidRequestException useless) {
+            } catch (InvalidRequestException invalid) {
                 if (report) {
-                    LOG.warn("Stored configuration {} has no effect on this broker: {}", key, useless.getMessage());
+                    LOG.warn(
+                            "Dynamic configuration key {} has no effect on this broker: {}", key, invalid.getMessage());
                 }
             }
         });

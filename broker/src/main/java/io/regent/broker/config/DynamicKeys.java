@@ -143,10 +143,11 @@ public final class DynamicKeys {
                     "Cannot update these configs at default cluster level, broker id must be specified: " + key);
         }
         if (!SECURITY.matcher(ListenerKey.baseOf(key)).matches()) {
-            return Optional.of(key + " cannot be changed while a Regent broker runs");
+            return Optional.of(
+                    key + " cannot be changed at run time on a Regent broker; change server.properties and restart");
         }
         return isSensitive(key)
-                ? Optional.of(key + " is a password, and a Regent broker stores none")
+                ? Optional.of(key + " is a password, and a Regent broker does not store passwords")
                 : Optional.empty();
     }
 
@@ -167,7 +168,7 @@ public final class DynamicKeys {
     public void checkValue(String key, String value) {
         // A client could read by DescribeConfigs whatever the providers of server.properties can read.
         if (value.contains("${") && value.indexOf(':', value.indexOf("${")) >= 0) {
-            throw new ConfigException(key + ": variables of config.providers count in server.properties only");
+            throw new ConfigException(key + ": variables of config.providers are allowed only in server.properties");
         }
         definition(key).ifPresent(known -> checkValue(key, value, known));
     }

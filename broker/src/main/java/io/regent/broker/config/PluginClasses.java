@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class PluginClasses {
     private static final Logger LOG = LoggerFactory.getLogger(PluginClasses.class);
 
-    /** A broker does not start without these: it would not do what the operator relies on. */
+    /** Plug-ins that must load if they are configured, since the operator relies on their effect. */
     private static final Map<String, Class<?>> REQUIRED = new TreeMap<>(Map.of(
             ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG,
             ReplicaSelector.class,
@@ -73,7 +73,7 @@ public final class PluginClasses {
         } catch (ClassNotFoundException e) {
             return Optional.of(key + "=" + name + ": there is no such class on the class path");
         } catch (ClassCastException e) {
-            return Optional.of(key + "=" + name + ": the class is no " + kind.getSimpleName());
+            return Optional.of(key + "=" + name + ": the class does not implement " + kind.getSimpleName());
         } catch (NoSuchMethodException | LinkageError e) {
             return Optional.of(failure(key, name, e));
         }
@@ -84,7 +84,7 @@ public final class PluginClasses {
         return key + "=" + name + " cannot be used: " + Throwables.getRootCause(thrown);
     }
 
-    /** Whether a key without a definition may be meant for a plug-in. Those of others do not say which keys they read. */
+    /** Whether a key without a definition may be meant for a plug-in. Third-party plug-ins do not declare the keys that they read. */
     public static boolean mayRead(String key, AbstractConfig config) {
         return isOfBuiltIn(key)
                 || Sets.union(REQUIRED.keySet(), OPTIONAL).stream()
@@ -131,7 +131,7 @@ public final class PluginClasses {
             try {
                 made.add(make(config, key, name, kind));
             } catch (ConfigException e) {
-                LOG.warn("{}; the broker does without it", e.getMessage());
+                LOG.warn("{}; the broker continues without this plug-in", e.getMessage());
             }
         }
         return made;

@@ -77,14 +77,14 @@ public final class MetadataCache {
         try {
             listener.onUpdate(now, deleted);
         } catch (Throwable e) {
-            LOG.error("A listener of the cluster's metadata failed", e);
+            LOG.error("A metadata listener failed; the update still takes effect", e);
         }
     }
 
     /**
-     * Waits until every given partition has a leader, as CreateTopics does before it answers.
+     * Waits until every given partition has a leader, as CreateTopics does before it responds.
      *
-     * @param timeoutMs how long to wait at most; 0 or less looks once
+     * @param timeoutMs how long to wait at most; 0 or less checks once
      * @return the partitions that still have none when the wait ends: empty when all have. It never fails.
      */
     public CompletableFuture<Set<TopicPartition>> awaitLeaders(Collection<TopicPartition> partitions, long timeoutMs) {
@@ -103,7 +103,7 @@ public final class MetadataCache {
     /**
      * Waits until what the controller has announced fulfils a condition.
      *
-     * @param timeoutMs how long to wait at most; 0 or less looks once
+     * @param timeoutMs how long to wait at most; 0 or less checks once
      * @return the newest snapshot when the wait ends, whether or not it fulfils the condition. It never fails.
      */
     public CompletableFuture<MetadataSnapshot> await(Predicate<MetadataSnapshot> condition, long timeoutMs) {

@@ -66,7 +66,7 @@ public final class MetadataResponses {
                 .setOfflineReplicas(offline(partition));
     }
 
-    /** When a broker goes, the controller does not send the partitions again whose ISR it had left before. */
+    /** When a broker dies, the controller does not resend the partitions whose ISR that broker had already left. */
     private List<Integer> offline(PartitionMetadata partition) {
         for (int replica : partition.replicas()) {
             if (!snapshot.isAlive(replica)) {

@@ -64,7 +64,7 @@ final class SnapshotUpdate {
         return new MetadataSnapshot(topics, namesById, brokers(request), controllerId, partitionCount);
     }
 
-    /** The partitions that the request took away. */
+    /** The partitions that the request deleted. */
     Set<TopicPartition> deleted() {
         return deleted;
     }

@@ -12,11 +12,11 @@ import java.util.function.Supplier;
  * <p>A client requests metadata at the moment when its connection to a leader breaks. An immediate response still names
  * the old leader, and a Java client then backs off, longer each time (KIP-580). A response a moment later names the new
  * one. The price: later responses on the same connection, which are sent in order, are delayed as well, by {@link
- * #PATIENCE_MS} at most. Any thread may call it; none is blocked.
+ * #MAX_DELAY_MS} at most. Any thread may call it; none is blocked.
  */
 public final class SuspectLeaders {
-    /** Longer than the election of new leaders takes. A client that waits any longer had better try another broker. */
-    static final long PATIENCE_MS = 500;
+    /** Longer than the election of new leaders takes. After that a client is better served by another broker. */
+    static final long MAX_DELAY_MS = 500;
 
     /** How often it checks whether a suspect is alive after all, which no UpdateMetadata reports. */
     private static final long LOOK_MS = 50;
@@ -27,7 +27,7 @@ public final class SuspectLeaders {
 
     /** @param suspect whether a broker may have died a moment ago; soon false again, whether it died or not */
     public SuspectLeaders(MetadataCache metadata, IntPredicate suspect) {
-        this(metadata, suspect, PATIENCE_MS);
+        this(metadata, suspect, MAX_DELAY_MS);
     }
 
     SuspectLeaders(MetadataCache metadata, IntPredicate suspect, long patienceMs) {
@@ -50,7 +50,7 @@ public final class SuspectLeaders {
         if (leftMs <= 0 || !isMoving(metadata.current(), topics)) {
             return CompletableFuture.completedFuture(null);
         }
-        // Not on the controller's thread, which must not wait until many clients are answered.
+        // Not on the controller's thread, which must not be held up by the responses to many clients.
         return metadata.await(now -> !isMoving(now, topics), LOOK_MS)
                 .thenComposeAsync(now -> awaitFailover(topics, leftMs - LOOK_MS));
     }

@@ -10,8 +10,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Topics that exist, but that no controller has announced to this broker since its start. If it answered that they do
- * not exist, a client could take a topic with records for an empty one.
+ * Topics that exist, but that no controller has announced to this broker since its start. If it responded that they do not exist, a client could mistake a topic with records for an empty one.
  *
  * <p>The topics that ZooKeeper had at the start are expected until a controller has announced them, for {@link
  * #EXPECTED_MS} at most: one whose znode cannot be read is never announced. Any thread may call it; none is blocked.
@@ -72,11 +71,11 @@ public final class UnannouncedTopics {
         if (!isExpected() || isKnown(topics, metadata.current())) {
             return CompletableFuture.completedFuture(null);
         }
-        // Not on the controller's thread, which must not wait until many clients are answered.
+        // Not on the controller's thread, which must not be held up by the responses to many clients.
         return metadata.await(now -> isKnown(topics, now), patienceMs).thenAcceptAsync(now -> {});
     }
 
-    /** The same for whatever topics there are. */
+    /** The same for a request for all topics. */
     public CompletableFuture<Void> awaitAllAnnounced() {
         return awaitAnnounced(unannounced);
     }

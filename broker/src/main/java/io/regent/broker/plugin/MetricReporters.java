@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reporters of {@code metric.reporters} and that for JMX: starts, reconfigures and closes them as the configuration changes.
+ * The JMX reporter and those of {@code metric.reporters}: starts, reconfigures and closes them as the configuration changes.
  *
  * <p>Thread-safe. One that fails to start is logged and left out. Those that run at the end are closed with the {@link Metrics}.
  */
@@ -65,7 +65,7 @@ public final class MetricReporters implements Reconfigurable {
             sampling.recordLevel(Sensor.RecordingLevel.forName(level));
         } catch (IllegalArgumentException e) {
             LOG.warn(
-                    "{}={} is none of INFO, DEBUG and TRACE; INFO is used",
+                    "{}={} is not INFO, DEBUG or TRACE; using INFO",
                     MetricConfigs.METRIC_RECORDING_LEVEL_CONFIG,
                     level);
         }
@@ -184,7 +184,7 @@ public final class MetricReporters implements Reconfigurable {
         try {
             step.run();
         } catch (ClassNotFoundException | RuntimeException | LinkageError e) {
-            LOG.warn("{}; the broker goes on", PluginClasses.failure(KEY, name, e));
+            LOG.warn("{}; the broker continues", PluginClasses.failure(KEY, name, e));
         }
     }
 }

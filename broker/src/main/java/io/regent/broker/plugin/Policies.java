@@ -68,7 +68,7 @@ public final class Policies implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
-        ofTopics.ifPresent(policy -> Utils.closeQuietly(policy, "the policy for topics"));
-        ofConfigs.ifPresent(policy -> Utils.closeQuietly(policy, "the policy for configurations"));
+        ofTopics.ifPresent(policy -> Utils.closeQuietly(policy, "create-topic policy"));
+        ofConfigs.ifPresent(policy -> Utils.closeQuietly(policy, "alter-config policy"));
     }
 }

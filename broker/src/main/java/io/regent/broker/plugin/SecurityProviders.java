@@ -23,7 +23,7 @@ public final class SecurityProviders {
                 Security.insertProviderAt(creator.getProvider(), 1);
             } catch (RuntimeException | LinkageError e) {
                 LOG.warn(
-                        "{}; the broker does without it",
+                        "{}; the broker continues without this provider",
                         PluginClasses.failure(KEY, creator.getClass().getName(), e));
             }
         }

@@ -27,14 +27,14 @@ public final class YammerReporters implements AutoCloseable {
 
     private final List<AutoCloseable> ends = new ArrayList<>();
 
-    /** Starts them. */
+    /** Starts the reporters. */
     public YammerReporters(AbstractConfig config, String clusterId) {
         for (String name : PluginClasses.named(config, KEY)) {
             try {
                 start(Utils.newInstance(name, Object.class), config, clusterId);
             } catch (ReflectiveOperationException | JMException | RuntimeException | LinkageError e) {
                 LOG.warn(
-                        "{}; the broker does without it. CLASSPATH needs its jar and those of Apache Kafka 3.9",
+                        "{}; the broker continues without this reporter. CLASSPATH must contain its jar and those of Apache Kafka 3.9",
                         PluginClasses.failure(KEY, name, e));
             }
         }
@@ -44,14 +44,14 @@ public final class YammerReporters implements AutoCloseable {
             throws ReflectiveOperationException, JMException {
         Properties properties = new Properties();
         properties.putAll(config.originals());
-        Class<?> argument = kafkas("kafka.utils.VerifiableProperties");
-        kafkas("kafka.metrics.KafkaMetricsReporter")
+        Class<?> argument = kafkaClass("kafka.utils.VerifiableProperties");
+        kafkaClass("kafka.metrics.KafkaMetricsReporter")
                 .getMethod("init", argument)
                 .invoke(reporter, argument.getConstructor(Properties.class).newInstance(properties));
         if (reporter instanceof ClusterResourceListener listener) {
             listener.onUpdate(new ClusterResource(clusterId));
         }
-        Class<?> managed = kafkas("kafka.metrics.KafkaMetricsReporterMBean");
+        Class<?> managed = kafkaClass("kafka.metrics.KafkaMetricsReporterMBean");
         if (managed.isInstance(reporter)) {
             ends.add(() -> managed.getMethod("stopReporter").invoke(reporter));
             ObjectName bean =
@@ -61,7 +61,7 @@ public final class YammerReporters implements AutoCloseable {
         }
     }
 
-    private static Class<?> kafkas(String name) throws ClassNotFoundException {
+    private static Class<?> kafkaClass(String name) throws ClassNotFoundException {
         return Utils.loadClass(name, Object.class);
     }
 

@@ -93,15 +93,15 @@ class DynamicConfigTest {
     void aKeyThatIsNotDynamicIsNamedInTheError() {
         refused(Map.of("log.dirs", "/x"), true, "Cannot update these configs dynamically: log.dirs");
         refused(Map.of("listeners", "PLAINTEXT://:1"), false, "broker id must be specified: listeners");
-        refused(Map.of("listeners", "PLAINTEXT://:1"), true, "listeners cannot be changed while");
-        refused(Map.of("listener.name.external.num.io.threads", "8"), true, "cannot be changed while");
+        refused(Map.of("listeners", "PLAINTEXT://:1"), true, "listeners cannot be changed at run time");
+        refused(Map.of("listener.name.external.num.io.threads", "8"), true, "cannot be changed at run time");
         refused(Map.of("listener.name.external.ssl.key.password", "x"), true, "ssl.key.password is a password");
     }
 
     @Test
     void aClientCannotUseConfigProviders() {
         refused(Map.of("config.providers", "env"), true, "config.providers");
-        refused(Map.of("ssl.protocol", "${env:SOME_NAME}"), true, "in server.properties only");
+        refused(Map.of("ssl.protocol", "${env:SOME_NAME}"), true, "allowed only in server.properties");
     }
 
     @Test

@@ -22,7 +22,7 @@ public interface RunningCluster extends AutoCloseable {
     /** Lets a broker hang. */
     void hang(int brokerId);
 
-    /** Starts a broker that was killed, or lets one that hangs go on. Returns when all others know it. */
+    /** Starts a broker that was killed, or resumes one that hangs. Returns when all others know it. */
     void start(int brokerId);
 
     /** Ends everything and removes all files. */

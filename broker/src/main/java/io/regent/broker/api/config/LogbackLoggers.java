@@ -37,7 +37,7 @@ public final class LogbackLoggers implements BrokerLoggers {
     public void set(String name, String level) {
         Logger logger = context().getLogger(name.equals(ROOT) ? org.slf4j.Logger.ROOT_LOGGER_NAME : name);
         logger.setLevel(level == null ? null : level.equals("FATAL") ? Level.ERROR : Level.valueOf(level));
-        LOG.warn("The log level of {} is {} now", name, logger.getEffectiveLevel());
+        LOG.warn("Changed the log level of {} to {}", name, logger.getEffectiveLevel());
     }
 
     private static LoggerContext context() {
@@ -46,6 +46,7 @@ public final class LogbackLoggers implements BrokerLoggers {
         if (factory.getClass().getName().equals("ch.qos.logback.classic.LoggerContext")) {
             return (LoggerContext) factory;
         }
-        throw new UnsupportedVersionException("This broker does not log through Logback, so its levels are not known");
+        throw new UnsupportedVersionException(
+                "This broker does not log through Logback, so its log levels cannot be read or changed");
     }
 }

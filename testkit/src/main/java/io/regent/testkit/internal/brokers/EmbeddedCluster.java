@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedCluster implements RunningCluster {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
 
-    /** Longer than the ZooKeeper session of a controller that hangs, on a machine that does much else. */
+    /** Longer than the ZooKeeper session of a hung controller lasts, even on a busy machine. */
     private static final long WAIT_S = 60;
 
     private static final long POLL_MS = 5;
@@ -129,9 +129,9 @@ public final class EmbeddedCluster implements RunningCluster {
         }
     }
 
-    /** Waits until every broker that answers knows all others that do. */
+    /** Waits until every responsive broker knows all other responsive ones. */
     private void awaitBrokers() {
-        await("brokers that know each other", () -> {
+        await("all brokers to know each other", () -> {
             List<BrokerServer> answering = answering();
             Set<Integer> ids = answering.stream().map(BrokerServer::brokerId).collect(Collectors.toSet());
             return Optional.of(ids)
@@ -152,13 +152,13 @@ public final class EmbeddedCluster implements RunningCluster {
         Optional<T> found = search.get();
         while (found.isEmpty()) {
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new IllegalStateException("the cluster has had no " + wanted + " for " + WAIT_S + " s");
+                throw new IllegalStateException("timed out after " + WAIT_S + " s waiting for " + wanted);
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(POLL_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted while the cluster had no " + wanted, e);
+                throw new IllegalStateException("interrupted while waiting for " + wanted, e);
             }
             found = search.get();
         }
@@ -183,7 +183,7 @@ public final class EmbeddedCluster implements RunningCluster {
 
     @Override
     public int controllerId() {
-        return await("controller", () -> {
+        return await("an active controller", () -> {
             List<BrokerServer> answering = answering();
             if (answering.isEmpty()) {
                 throw new IllegalStateException("no broker of the cluster runs, so there is no controller");
@@ -232,7 +232,7 @@ public final class EmbeddedCluster implements RunningCluster {
         try {
             Utils.delete(dir.toFile());
         } catch (IOException e) {
-            LOG.warn("{} was not removed", dir, e);
+            LOG.warn("Failed to delete the cluster's directory {}", dir, e);
         }
     }
 }

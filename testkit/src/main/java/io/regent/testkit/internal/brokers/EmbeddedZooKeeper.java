@@ -23,7 +23,7 @@ final class EmbeddedZooKeeper {
      * @param data where it stores
      */
     static TestingServer start(int port, Path data) {
-        // A server that cannot go on would end this JVM.
+        // A server with a fatal error would otherwise exit this JVM.
         ServiceUtils.setSystemExitProcedure(ServiceUtils.LOG_ONLY);
         UncaughtExceptionHandler ofTest = Thread.getDefaultUncaughtExceptionHandler();
         try {

@@ -52,7 +52,7 @@ final class Node {
             throw new IllegalStateException("the cluster is closed");
         }
         if (live().isPresent()) {
-            throw new IllegalStateException("broker " + id + " runs already");
+            throw new IllegalStateException("broker " + id + " is already running");
         }
         server.ifPresent(BrokerServer::awaitTermination);
         try {
@@ -73,7 +73,7 @@ final class Node {
 
     synchronized void hang() {
         if (hangs) {
-            throw new IllegalStateException("broker " + id + " hangs already");
+            throw new IllegalStateException("broker " + id + " is already hanging");
         }
         running().hang();
         hangs = true;
@@ -83,7 +83,7 @@ final class Node {
         return server.orElseThrow(() -> new IllegalStateException("broker " + id + " is down"));
     }
 
-    /** Ends the broker for good. */
+    /** Stops the broker permanently. */
     synchronized void close() {
         closed = true;
         server.ifPresent(BrokerServer::shutdown);

@@ -3,6 +3,7 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.controller.transport.Connector;
 import io.regent.controller.Term;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.event.Event;
@@ -67,7 +68,7 @@ class BrokerQueriesIT {
     /** Announces nothing, so the brokers take it for a client. */
     @AutoClose
     private final BrokerChannels link = new BrokerChannels(
-            new LinkSettings(TERM.controllerId(), "PLAINTEXT", 30_000, 1 << 20, Optional.empty()), HostResolver.SYSTEM);
+            new LinkSettings(TERM.controllerId(), "PLAINTEXT", 30_000, 1 << 20, Optional.empty()), new Connector("PLAINTEXT"));
 
     @BeforeAll
     static void startCluster() throws Exception {

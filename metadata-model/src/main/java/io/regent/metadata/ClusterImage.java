@@ -125,11 +125,6 @@ public final class ClusterImage {
         return new TreeSet<>(suspected);
     }
 
-    /** Whether this broker is live and not shutting down, so that it may become a leader or enter an ISR. */
-    public boolean isEligible(int brokerId) {
-        return isLive(brokerId) && !isShuttingDown(brokerId);
-    }
-
     /** Whether this broker is live and its replica of the partition is not in a failed log directory. */
     public boolean isReplicaOnline(int brokerId, PartitionId partition) {
         return isLive(brokerId)
@@ -139,7 +134,7 @@ public final class ClusterImage {
                                 .contains(partition));
     }
 
-    /** Whether {@link #isEligible} and {@link #isReplicaOnline} both hold. */
+    /** Whether the replica is online and its broker is not shutting down, so that it may lead or enter the ISR. */
     public boolean isReplicaEligible(int brokerId, PartitionId partition) {
         return isReplicaOnline(brokerId, partition) && !isShuttingDown(brokerId);
     }

@@ -119,14 +119,14 @@ class ImageEditorTest {
                 .beginShutdown(1)
                 .putOfflineReplicas(1, Set.of(ORDERS_0))
                 .image();
-        assertThat(known.isEligible(1)).isFalse();
+        assertThat(known.isReplicaEligible(1, new PartitionId("orders", 0))).isFalse();
         assertThat(known.isReplicaOnline(1, ORDERS_0)).isFalse();
 
         ClusterImage sameLife = known.edit().putBroker(broker(1, 100)).image();
-        assertThat(sameLife.isEligible(1)).isFalse();
+        assertThat(sameLife.isReplicaEligible(1, new PartitionId("orders", 0))).isFalse();
 
         ClusterImage bounced = known.edit().putBroker(broker(1, 101)).image();
-        assertThat(bounced.isEligible(1)).isTrue();
+        assertThat(bounced.isReplicaEligible(1, new PartitionId("orders", 0))).isTrue();
         assertThat(bounced.isReplicaOnline(1, ORDERS_0)).isTrue();
     }
 

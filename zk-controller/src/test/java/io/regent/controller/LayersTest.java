@@ -1,7 +1,11 @@
 package io.regent.controller;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -60,9 +64,7 @@ class LayersTest {
             .that()
             .resideInAnyPackage(PORT, LOOP)
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "org.apache.zookeeper..", "org.apache.curator..", "io.netty..", "org.apache.kafka.common..");
+            .dependOnClassesThat(resideInAnyPackage("org.apache.zookeeper..", "org.apache.curator..", "io.netty..", "org.apache.kafka.common..").and(not(equivalentTo(ExponentialBackoff.class))));
 
     @ArchTest
     static final ArchRule ONLY_CONTROLLER_NODE_HAS_THREADS_IN_THE_LOOP = noClasses()

@@ -8,7 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.regent.controller.port.PeerWatch.ConnectionState;
-import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.Connector;
 import io.regent.metadata.Endpoint;
 
 /**
@@ -36,7 +36,7 @@ final class Heartbeat {
     private final EventLoop loop;
     private final Endpoint endpoint;
     private final HeartbeatTimeouts timeouts;
-    private final HostResolver resolver;
+    private final Connector connector;
     private final Listener listener;
 
     private HeartbeatState state = HeartbeatState.atStart(SocketPeerWatch.nowMs());
@@ -51,8 +51,8 @@ final class Heartbeat {
     private Channel second;
     private long secondTriedMs;
 
-    Heartbeat(EventLoop loop, Endpoint endpoint, HeartbeatTimeouts timeouts, HostResolver resolver, Listener listener) {
-        this.resolver = resolver;
+    Heartbeat(EventLoop loop, Endpoint endpoint, HeartbeatTimeouts timeouts, Connector connector, Listener listener) {
+        this.connector = connector;
         this.loop = loop;
         this.endpoint = endpoint;
         this.timeouts = timeouts;
@@ -161,18 +161,12 @@ final class Heartbeat {
     }
 
     private void connectAgain(long timeoutMs) {
-        ChannelFuture connecting = new Bootstrap()
-                .group(loop)
-                .resolver(resolver)
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, timeoutMs))
-                .handler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel made) {
-                        HeartbeatFrame.onResponse(made.pipeline(), () -> answered(made));
-                    }
-                })
-                .connect(endpoint.host(), endpoint.port());
+        ChannelFuture connecting = connector.connect(loop, endpoint, timeoutMs, new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel made) {
+                HeartbeatFrame.onResponse(made.pipeline(), () -> answered(made));
+            }
+        });
         Channel made = connecting.channel();
         second = made;
         connecting.addListener(done -> {

@@ -10,7 +10,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.Future;
 import io.regent.controller.port.PeerWatch;
-import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.Connector;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.ArrayList;
@@ -50,9 +50,6 @@ final class PeerConnections {
      */
     private static final long EAGER_MS = 10_000;
 
-    /** Heartbeats need a listener without TLS and authentication. */
-    private static final String PLAINTEXT = "PLAINTEXT";
-
     interface Listener {
         /** A connection was made. */
         void connected(int brokerId);
@@ -75,7 +72,7 @@ final class PeerConnections {
     private final EventLoop loop;
     private final BrokerRegistration peer;
     private final Endpoint endpoint;
-    private final HostResolver resolver;
+    private final Connector connector;
     private final Listener listener;
     private final Optional<Heartbeat> heartbeat;
     private final List<Channel> channels = new ArrayList<>();
@@ -104,14 +101,14 @@ final class PeerConnections {
             Endpoint endpoint,
             Listener listener,
             HeartbeatTimeouts timeouts,
-            HostResolver resolver) {
-        this.resolver = resolver;
+            Connector connector) {
+        this.connector = connector;
         this.loop = loop;
         this.peer = peer;
         this.endpoint = endpoint;
         this.listener = listener;
-        this.heartbeat = endpoint.securityProtocol().equals(PLAINTEXT)
-                ? Optional.of(new Heartbeat(loop, endpoint, timeouts, resolver, new HeartbeatListener()))
+        this.heartbeat = connector.canSendRequests(endpoint)
+                ? Optional.of(new Heartbeat(loop, endpoint, timeouts, connector, new HeartbeatListener()))
                 : Optional.empty();
     }
 
@@ -190,14 +187,7 @@ final class PeerConnections {
             return;
         }
         connecting = true;
-        ChannelFuture attempt = new Bootstrap()
-                .group(loop)
-                .resolver(resolver)
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
-                .handler(new IgnoreErrors())
-                .connect(endpoint.host(), endpoint.port());
+        ChannelFuture attempt = connector.connect(loop, endpoint, CONNECT_TIMEOUT_MS, new IgnoreErrors(), new Connector.Option<>(ChannelOption.SO_KEEPALIVE, true));
         attempt.addListener(done -> {
             connecting = false;
             if (closed) {

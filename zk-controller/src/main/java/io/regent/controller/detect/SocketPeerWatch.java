@@ -7,7 +7,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.threads.EssentialThreads;
-import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.Connector;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.Collection;
@@ -38,9 +38,8 @@ public final class SocketPeerWatch implements PeerWatch {
     private static final int TICKS_PER_TIMEOUT = 20;
 
     private final int nodeId;
-    private final String listenerName;
     private final HeartbeatTimeouts timeouts;
-    private final HostResolver resolver;
+    private final Connector connector;
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(
             1,
             EssentialThreads.current().watching(new DefaultThreadFactory("peer-watch", true)),
@@ -57,18 +56,10 @@ public final class SocketPeerWatch implements PeerWatch {
 
     private Consumer<Report> listener = sighting -> {};
 
-    /**
-     * @param nodeId this node, which is not watched
-     * @param listenerName the listener of the peers to connect to: the inter-broker one
-     */
-    public SocketPeerWatch(int nodeId, String listenerName, HeartbeatTimeouts timeouts) {
-        this(nodeId, listenerName, timeouts, HostResolver.SYSTEM);
-    }
-
-    SocketPeerWatch(int nodeId, String listenerName, HeartbeatTimeouts timeouts, HostResolver resolver) {
-        this.resolver = resolver;
+    /** @param nodeId this node, which is not watched */
+    public SocketPeerWatch(int nodeId, Connector connector, HeartbeatTimeouts timeouts) {
         this.nodeId = nodeId;
-        this.listenerName = listenerName;
+        this.connector = connector;
         this.timeouts = timeouts;
     }
 
@@ -130,7 +121,7 @@ public final class SocketPeerWatch implements PeerWatch {
     }
 
     private void connect(BrokerRegistration peer, Optional<PeerConnections> previous) {
-        Optional<Endpoint> endpoint = peer.endpoint(listenerName);
+        Optional<Endpoint> endpoint = connector.endpoint(peer);
         if (endpoint.isEmpty()) {
             contacts.put(peer.id(), ConnectionState.FAILED);
             // No response can ever end the verdict, so the session decides.
@@ -139,7 +130,7 @@ public final class SocketPeerWatch implements PeerWatch {
             return;
         }
         PeerConnections added =
-                new PeerConnections(loop, peer, endpoint.get(), new ConnectionListener(), timeouts, resolver);
+                new PeerConnections(loop, peer, endpoint.get(), new ConnectionListener(), timeouts, connector);
         previous.ifPresent(added::continueFrom);
         connections.put(peer.id(), added);
         publishState(peer.id());

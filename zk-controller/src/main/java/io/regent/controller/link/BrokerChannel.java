@@ -1,5 +1,6 @@
 package io.regent.controller.link;
 
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.BrokerQuery;
@@ -29,6 +30,9 @@ final class BrokerChannel {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerChannel.class);
 
+    /** The delay in milliseconds between attempts to reach a broker. */
+    static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 2, 1_000, 0);
+
     /** Registering the metrics takes time that a takeover should not wait for. */
     private static final long METRICS_AFTER_MS = 1_000;
 
@@ -56,7 +60,9 @@ final class BrokerChannel {
     private final Outbox outbox;
     private final RequestSource requests;
     private final QueryChannel queries;
-    private final Backoff backoff = new Backoff();
+
+    /** Consecutive failures to reach the broker. */
+    private long failures;
 
     private volatile BrokerRegistration broker;
     /** The broker's address; empty while it has no usable listener. */
@@ -200,7 +206,7 @@ final class BrokerChannel {
         if (at.isEmpty()) {
             allAnswered();
         }
-        backoff.reset();
+        failures = 0;
         connect();
     }
 
@@ -307,7 +313,7 @@ final class BrokerChannel {
         @Override
         public void ready() {
             if (!isRefused) {
-                backoff.reset();
+                failures = 0;
                 LOG.info("[{}] connected to broker {} at {}", term, brokerId, at.connectionString());
             }
             if (stateIsKnown) {
@@ -328,8 +334,8 @@ final class BrokerChannel {
 
     /** Only the first of a series of failures is logged as a warning. */
     private void connectLater(Endpoint at, String reason) {
-        Level level = backoff.isFirst() ? Level.WARN : Level.DEBUG;
-        long delayMs = backoff.nextMs();
+        Level level = failures == 0 ? Level.WARN : Level.DEBUG;
+        long delayMs = BACKOFF.backoff(failures++);
         LOG.atLevel(level)
                 .log(
                         "[{}] no connection to broker {} at {}, again in {} ms: {}",
@@ -442,7 +448,7 @@ final class BrokerChannel {
 
     private void answered(Outbox.Batch batch, BrokerResponse answer) {
         inFlight = null;
-        backoff.reset();
+        failures = 0;
         shared.deletedTopics().confirm(brokerId, deletionsSent);
         try {
             answers.take(batch, answer);

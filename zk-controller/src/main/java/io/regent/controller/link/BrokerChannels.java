@@ -1,5 +1,6 @@
 package io.regent.controller.link;
 
+import io.regent.controller.transport.Connector;
 import io.netty.resolver.AddressResolverGroup;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The {@link BrokerLink} with one {@link BrokerChannel} for each live or suspected broker.
  *
- * <p>Called by the controller's loop only; it never blocks. Only PLAINTEXT listeners are supported.
+ * <p>Called by the controller's loop only; it never blocks.
  */
 public final class BrokerChannels implements BrokerLink {
 
@@ -45,6 +46,7 @@ public final class BrokerChannels implements BrokerLink {
     private static final String TOTAL_QUEUE_SIZE = "TotalQueueSize";
 
     private final LinkSettings settings;
+    private final Connector connector;
     private final BrokerTransport transport;
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.controller", "ControllerChannelManager");
     private final Map<Integer, BrokerChannel> channels = new ConcurrentHashMap<>();
@@ -52,7 +54,7 @@ public final class BrokerChannels implements BrokerLink {
     private final Object distributing = new Object();
 
     private Consumer<LinkEvent> listener = event -> {};
-    private TermContext unanswered;
+    private TermContext context;
     /** Whether the first decision of the term is completely announced. */
     private boolean isSettled;
     /** Whether the term has its first live brokers. One that registers after that has just started. */
@@ -61,20 +63,15 @@ public final class BrokerChannels implements BrokerLink {
     /** The registrations that the next {@link #setLiveBrokers} keeps or opens channels to, besides the live ones. */
     private List<BrokerRegistration> suspected = List.of();
 
-    /**
-     * Channels over Netty.
-     *
-     * @param resolver resolves host names; it must not block
-     */
-    public BrokerChannels(LinkSettings settings, AddressResolverGroup<?> resolver) {
-        this(settings, new NettyTransport(settings, resolver));
+    /** Channels over Netty. */
+    public BrokerChannels(LinkSettings settings, Connector connector) {
+        this(settings, connector, new NettyTransport(settings, connector));
     }
 
-    /**
-     * @param transport is closed with the channels
-     */
-    public BrokerChannels(LinkSettings settings, BrokerTransport transport) {
+    /** @param transport is closed with the channels */
+    public BrokerChannels(LinkSettings settings, Connector connector, BrokerTransport transport) {
         this.settings = settings;
+        this.connector = connector;
         this.transport = transport;
         metrics.newGauge(
                 TOTAL_QUEUE_SIZE,
@@ -95,8 +92,8 @@ public final class BrokerChannels implements BrokerLink {
 
     @Override
     public void setLiveBrokers(Term term, Collection<BrokerRegistration> live) {
-        if (unanswered == null) {
-            unanswered = new TermContext(term, settings, listener);
+        if (context == null) {
+            context = new TermContext(term, settings, listener);
         }
         Map<Integer, BrokerRegistration> wanted = new HashMap<>();
         settings.unregistered().ifPresent(controller -> wanted.put(controller.id(), controller));
@@ -150,7 +147,7 @@ public final class BrokerChannels implements BrokerLink {
                 broker,
                 settings,
                 transport.nextLoop(),
-                unanswered,
+                context,
                 new ChannelMetrics(metrics, broker.id()),
                 this::led,
                 this::served);
@@ -172,8 +169,7 @@ public final class BrokerChannels implements BrokerLink {
     }
 
     private Optional<Endpoint> endpoint(BrokerRegistration broker) {
-        return broker.endpoint(settings.listenerName())
-                .filter(at -> at.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name));
+        return connector.endpoint(broker).filter(connector::canSendRequests);
     }
 
     private Optional<Endpoint> reachableAt(Term term, BrokerRegistration broker) {
@@ -196,13 +192,13 @@ public final class BrokerChannels implements BrokerLink {
 
     @Override
     public void announce(Term term, Announcements announcements) {
-        if (unanswered == null || !unanswered.term().equals(term)) {
+        if (context == null || !context.term().equals(term)) {
             return;
         }
         Set<Integer> addressed = new HashSet<>(announcements.leaderAndIsr().keySet());
         addressed.addAll(announcements.updateMetadata().keySet());
         addressed.addAll(announcements.stopReplicas().keySet());
-        TermContext current = unanswered;
+        TermContext current = context;
         PartitionSet unserved = unserved(announcements);
         long deletions = current.deletedTopics().record(announcements);
         // Counts as unanswered itself until every channel has its part; otherwise AllAnswered could be reported too
@@ -240,7 +236,7 @@ public final class BrokerChannels implements BrokerLink {
     public void query(Term term, BrokerQuery query) {
         BrokerChannel channel = channels.get(query.brokerId());
         if (channel != null
-                && unanswered.term().equals(term)
+                && context.term().equals(term)
                 && channel.broker().epoch() == query.brokerEpoch()) {
             channel.query(query);
         }
@@ -300,7 +296,7 @@ public final class BrokerChannels implements BrokerLink {
     @Override
     public void endTerm() {
         List.copyOf(channels.keySet()).forEach(this::drop);
-        unanswered = null;
+        context = null;
         suspected = List.of();
         isSettled = false;
         hasBrokers = false;

@@ -32,10 +32,6 @@ final class QueryChannel {
     /** The most partitions in one request, so that it keeps neither the broker nor the event loop from other work for long. */
     static final int MAX_PARTITIONS = 2_000;
 
-    private final Backoff retries = new Backoff();
-
-    private final Backoff reconnects = new Backoff();
-
     private record Asked(long number, int leaderEpoch) {}
 
     private final Term term;
@@ -61,6 +57,8 @@ final class QueryChannel {
 
     private boolean awaitsReconnect;
     private boolean awaitsRetry;
+    private long retries;
+    private long reconnects;
 
     QueryChannel(
             Term term, BrokerRegistration broker, BrokerTransport.EventLoop eventLoop, Consumer<LinkEvent> listener) {
@@ -113,10 +111,10 @@ final class QueryChannel {
 
     private void planRetry() {
         if (failed.isEmpty()) {
-            retries.reset();
+            retries = 0;
         } else if (!awaitsRetry) {
             awaitsRetry = true;
-            eventLoop.schedule(retries.nextMs(), () -> {
+            eventLoop.schedule(BrokerChannel.BACKOFF.backoff(retries++), () -> {
                 awaitsRetry = false;
                 due.putAll(failed);
                 failed.clear();
@@ -174,7 +172,7 @@ final class QueryChannel {
                         reconnectLater(failure.toString());
                         return;
                     }
-                    reconnects.reset();
+                    reconnects = 0;
                     action.accept(result);
                     isFree = true;
                     proceed();
@@ -199,10 +197,10 @@ final class QueryChannel {
 
     private void reconnectLater(String reason) {
         disconnect();
-        LOG.atLevel(reconnects.isFirst() ? Level.WARN : Level.DEBUG)
+        LOG.atLevel(reconnects == 0 ? Level.WARN : Level.DEBUG)
                 .log("[{}] a query to broker {} failed and will be repeated: {}", term, brokerId, reason);
         awaitsReconnect = true;
-        eventLoop.schedule(reconnects.nextMs(), () -> {
+        eventLoop.schedule(BrokerChannel.BACKOFF.backoff(reconnects++), () -> {
             awaitsReconnect = false;
             proceed();
         });

@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import io.regent.controller.Term;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
@@ -22,6 +23,18 @@ final class Candidate {
     /** How long a silent node that has won an election may keep {@code /controller}. It limits the rate of elections. */
     static final long SILENT_WINNER_MS = 1_000;
 
+    /** Long enough for another node to notice that {@code /controller} is gone and create it. */
+    static final long FIRST_BACKOFF_MS = 50;
+
+    /** Bounds how long a cluster stays without a controller after the cause of the failures has gone. */
+    static final long MAX_BACKOFF_MS = 5_000;
+
+    /** After this time without a failure the back-off starts over. */
+    private static final long BACKOFF_RESET_MS = 30_000;
+
+    /** Keeps a node whose terms or elections fail from spinning, and lets a healthy one be elected. */
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(FIRST_BACKOFF_MS, 2, MAX_BACKOFF_MS, 0);
+
     private final NodeSettings settings;
     private final LoopPorts ports;
     private final CurrentPhase phase;
@@ -29,7 +42,6 @@ final class Candidate {
     private final SilentNodes silentNodes;
     private final TermTimeline timeline;
     private final TermClock clock;
-    private final Backoff backoff = new Backoff();
     private final PreferredTakeover takeover;
     private final BrokerReachability reachability;
 
@@ -37,6 +49,9 @@ final class Candidate {
     private OptionalInt owner = OptionalInt.empty();
     /** Whether {@code /controller} does not exist. */
     private boolean vacant = true;
+
+    private long failures;
+    private long lastFailureMs;
 
     /** Whether this node has left out an election because the witnesses report it. */
     private boolean abstained;
@@ -89,7 +104,16 @@ final class Candidate {
 
     /** Runs for controller after a delay that grows with each failure. */
     void runAfterBackoff() {
-        phase.enterCandidateAfter(backoff.nextMs(ports.timers().nowMs()), this::runForController);
+        phase.enterCandidateAfter(nextBackoffMs(), this::runForController);
+    }
+
+    private long nextBackoffMs() {
+        long nowMs = ports.timers().nowMs();
+        if (nowMs - lastFailureMs > BACKOFF_RESET_MS) {
+            failures = 0;
+        }
+        lastFailureMs = nowMs;
+        return BACKOFF.backoff(failures++);
     }
 
     /** Starts the next term right after this one, without giving up {@code /controller}. */
@@ -140,9 +164,9 @@ final class Candidate {
         if (winner.isPresent() && winner.getAsInt() == settings.nodeId()) {
             // Left over from an earlier session of this node (KAFKA-13407). The store deletes it once the node id is
             // surely ours.
-            phase.after(backoff.nextMs(ports.timers().nowMs()), this::runForController);
+            phase.after(nextBackoffMs(), this::runForController);
         } else {
-            backoff.reset();
+            failures = 0;
             // A node that reaches few brokers cannot tell a dead controller from its own network failure.
             winner.ifPresent(id -> peers.deathOfController(id, epoch)
                     .filter(dead -> !reachability.missesMost())

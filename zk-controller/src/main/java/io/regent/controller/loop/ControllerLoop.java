@@ -56,6 +56,7 @@ public final class ControllerLoop {
     private final ControllerMetrics metrics;
     private final TermTimeline timeline;
     private final TermClock clock;
+    private final TermHistory history;
     private final Queue<Inbound> inbox = new ConcurrentLinkedQueue<>();
 
     private final CurrentPhase phase;
@@ -83,19 +84,20 @@ public final class ControllerLoop {
     /**
      * @param wakeUp called, from any thread, when there is input for the next {@link #turn}
      */
-    public ControllerLoop(NodeSettings settings, LoopPorts ports, ControllerMetrics metrics, Runnable wakeUp) {
-        this(settings, ports, metrics, wakeUp, term -> Core.of(settings.newController(term)));
+    public ControllerLoop(NodeSettings settings, LoopPorts ports, ControllerMetrics metrics, TermHistory history, Runnable wakeUp) {
+        this(settings, ports, metrics, history, wakeUp, term -> Core.of(settings.newController(term)));
     }
 
     ControllerLoop(
-            NodeSettings settings, LoopPorts ports, ControllerMetrics metrics, Runnable wakeUp, Core.Factory cores) {
+            NodeSettings settings, LoopPorts ports, ControllerMetrics metrics, TermHistory history, Runnable wakeUp, Core.Factory cores) {
         this.settings = settings;
         this.ports = ports;
         this.wakeUp = wakeUp;
         this.cores = cores;
         this.metrics = metrics;
+        this.history = history;
         this.timeline = new TermTimeline(settings.nodeId());
-        this.clock = new TermClock(timeline, ports.timers(), metrics);
+        this.clock = new TermClock(timeline, ports.timers(), metrics, history);
         this.phase = new CurrentPhase(ports.timers(), this::post);
         this.peers = new Peers(ports.peers());
         DeathListener deaths = new DeathListener();
@@ -153,11 +155,6 @@ public final class ControllerLoop {
     /** The status after the last turn. Any thread. */
     public LoopStatus status() {
         return status;
-    }
-
-    /** The last terms of this node, and the deaths that it noticed. Any thread. */
-    TermHistory history() {
-        return clock.history();
     }
 
     private void post(Inbound message) {
@@ -355,7 +352,7 @@ public final class ControllerLoop {
     private final class DeathListener implements DeathReports.Listener, SilentNodes.Listener {
         @Override
         public void died(PeerWatch.Dead dead) {
-            clock.history().died(dead, ports.timers().nowMs());
+            history.died(dead, ports.timers().nowMs());
             replace(dead);
             liveBrokersMayHaveChanged();
         }
@@ -365,7 +362,7 @@ public final class ControllerLoop {
             if (activeTerm != null) {
                 timeline.keepsLeaders(activeTerm.term(), dead);
             } else if (candidate.isFollowed(dead)) {
-                clock.history().died(dead, ports.timers().nowMs());
+                history.died(dead, ports.timers().nowMs());
                 candidate.replaceIfController(dead, status.knownEpoch());
             }
         }

@@ -41,8 +41,7 @@ public final class ControllerNode implements AutoCloseable {
     private final ScheduledThreadPoolExecutor clock;
     private final Thread thread;
 
-    /** From the time of {@link SystemTimers} to the time of day. */
-    private final long timeOfDayMs = System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    private final TermHistory history = new TermHistory(System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
     private volatile boolean closed;
 
@@ -54,7 +53,7 @@ public final class ControllerNode implements AutoCloseable {
                 1, Thread.ofPlatform().daemon().name("controller-timer").factory());
         clock.setRemoveOnCancelPolicy(true);
         this.loop = new ControllerLoop(
-                settings, new LoopPorts(store, link, peers, new SystemTimers()), metrics, work::release);
+                settings, new LoopPorts(store, link, peers, new SystemTimers()), metrics, history, work::release);
         this.thread = Thread.ofPlatform().daemon().name("controller-loop").unstarted(this::run);
     }
 
@@ -134,18 +133,9 @@ public final class ControllerNode implements AutoCloseable {
         return peers.hasSuspects();
     }
 
-    /** The last terms in which this node was the active controller, oldest first, in milliseconds since 1970. */
-    public List<PastTerm> terms() {
-        return loop.history().terms().stream()
-                .map(term -> new PastTerm(term.epoch(), timeOfDayMs + term.electedMs(), term.stagesMs()))
-                .toList();
-    }
-
-    /** The last deaths of other nodes that this one noticed, oldest first, in milliseconds since 1970. */
-    public List<NoticedDeath> deaths() {
-        return loop.history().deaths().stream()
-                .map(death -> new NoticedDeath(death.brokerId(), timeOfDayMs + death.noticedMs(), death.evidence()))
-                .toList();
+    /** The last terms of this node, and the last deaths that it noticed. */
+    public TermHistory history() {
+        return history;
     }
 
     /** The loop's status after its last turn. */

@@ -14,7 +14,7 @@ final class TermClock implements TermObserver {
     private final TermTimeline timeline;
     private final Timers timers;
     private final ControllerMetrics metrics;
-    private final TermHistory history = new TermHistory();
+    private final TermHistory history;
 
     private Term term;
     private long electionStartMs;
@@ -29,14 +29,11 @@ final class TermClock implements TermObserver {
     /** When each decision that is not durable yet was made, oldest first. */
     private final Deque<Long> decidedMs = new ArrayDeque<>();
 
-    TermClock(TermTimeline timeline, Timers timers, ControllerMetrics metrics) {
+    TermClock(TermTimeline timeline, Timers timers, ControllerMetrics metrics, TermHistory history) {
         this.timeline = timeline;
         this.timers = timers;
         this.metrics = metrics;
-    }
-
-    TermHistory history() {
-        return history;
+        this.history = history;
     }
 
     void runningForController() {

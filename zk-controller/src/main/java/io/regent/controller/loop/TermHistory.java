@@ -8,32 +8,38 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Remembers the last terms of this node and the last deaths that it noticed, for people who look at the cluster. Written by the loop;
- * any thread may read it. Times are those of the loop's {@link Timers}.
+ * The last terms of this node and the last deaths that it noticed, for the admin endpoint. Written by the loop; any thread may read
+ * it, and gets times in milliseconds since 1970.
  */
-final class TermHistory {
+public final class TermHistory {
 
-    /** As many as people look at. */
+    /** The most entries of each kind. */
     static final int KEPT = 50;
 
+    private final long wallClockOffsetMs;
     private volatile List<PastTerm> terms = List.of();
     private volatile List<NoticedDeath> deaths = List.of();
 
+    /** @param wallClockOffsetMs the wall-clock time minus the time of the loop's timers */
+    public TermHistory(long wallClockOffsetMs) {
+        this.wallClockOffsetMs = wallClockOffsetMs;
+    }
+
     /** The terms of this node, oldest first. */
-    List<PastTerm> terms() {
+    public List<PastTerm> terms() {
         return terms;
     }
 
     /** Oldest first. */
-    List<NoticedDeath> deaths() {
+    public List<NoticedDeath> deaths() {
         return deaths;
     }
 
     void elected(int epoch, long nowMs, long tookMs) {
-        terms = with(terms, new PastTerm(epoch, nowMs, Map.of("elected", tookMs)));
+        terms = with(terms, new PastTerm(epoch, wallClockOffsetMs + nowMs, Map.of("elected", tookMs)));
     }
 
-    /** The newest term has come through a stage. Only the first time counts. */
+    /** The newest term has completed a stage. Only the first time counts. */
     void reached(String stage, long tookMs) {
         if (terms.isEmpty() || terms.getLast().stagesMs().containsKey(stage)) {
             return;
@@ -47,7 +53,7 @@ final class TermHistory {
     }
 
     void died(PeerWatch.Dead dead, long nowMs) {
-        deaths = with(deaths, new NoticedDeath(dead.brokerId(), nowMs, dead.evidence()));
+        deaths = with(deaths, new NoticedDeath(dead.brokerId(), wallClockOffsetMs + nowMs, dead.evidence()));
     }
 
     private static <T> List<T> with(List<T> list, T newest) {

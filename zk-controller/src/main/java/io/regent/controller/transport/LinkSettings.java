@@ -18,8 +18,4 @@ public record LinkSettings(
         String listenerName,
         long requestTimeoutMs,
         int maxRequestBytes,
-        Optional<BrokerRegistration> unregistered) {
-
-    /** Kafka's default of {@code controller.socket.timeout.ms}. */
-    public static final long DEFAULT_REQUEST_TIMEOUT_MS = 30_000;
-}
+        Optional<BrokerRegistration> unregistered) {}

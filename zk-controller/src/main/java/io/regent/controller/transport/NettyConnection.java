@@ -77,7 +77,7 @@ final class NettyConnection implements BrokerConnection {
      */
     static NettyConnection open(
             EventLoop loop,
-            AddressResolverGroup<?> resolver,
+            Connector connector,
             int brokerId,
             Endpoint at,
             LinkSettings settings,
@@ -87,18 +87,11 @@ final class NettyConnection implements BrokerConnection {
                 || NetUtil.isValidIpV6Address(at.host());
         NettyConnection connection = new NettyConnection(
                 loop, settings, isCertain ? OptionalInt.empty() : OptionalInt.of(brokerId), listener);
-        Bootstrap bootstrap = new Bootstrap()
-                .group(loop)
-                .channel(NioSocketChannel.class)
-                .resolver(resolver)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                // Closes with a reset. Otherwise the kernel would keep sending an old request, which could arrive after
-                // newer ones.
-                .option(ChannelOption.SO_LINGER, 0)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, connection.timeoutMs))
-                .handler(connection.new Pipeline());
-        ChannelFuture connecting = bootstrap.connect(at.host(), at.port());
+        ChannelFuture connecting = connector.connect(loop, at, connection.timeoutMs, connection.new Pipeline(),
+                new Connector.Option<>(ChannelOption.TCP_NODELAY, true),
+                new Connector.Option<>(ChannelOption.SO_KEEPALIVE, true),
+                // Close with a reset. Otherwise the kernel could deliver an old request after newer ones.
+                new Connector.Option<>(ChannelOption.SO_LINGER, 0));
         connection.channel = connecting.channel();
         connecting.addListener(done -> connection.connected(done.isSuccess() ? null : done.cause()));
         return connection;

@@ -16,14 +16,14 @@ public final class NettyTransport implements BrokerTransport {
     private static final int THREADS = 2;
 
     private final LinkSettings settings;
-    private final AddressResolverGroup<?> resolver;
+    private final Connector connector;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
             THREADS,
             EssentialThreads.current().watching(new DefaultThreadFactory("controller-link", true)),
             NioIoHandler.newFactory());
 
-    public NettyTransport(LinkSettings settings, AddressResolverGroup<?> resolver) {
-        this.resolver = resolver;
+    public NettyTransport(LinkSettings settings, Connector connector) {
+        this.connector = connector;
         this.settings = settings;
     }
 
@@ -56,7 +56,7 @@ public final class NettyTransport implements BrokerTransport {
 
         @Override
         public BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener) {
-            return NettyConnection.open(loop, resolver, brokerId, endpoint, settings, listener);
+            return NettyConnection.open(loop, connector, brokerId, endpoint, settings, listener);
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.controller.transport.Connector;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.port.PeerWatch.ConnectionState;
@@ -67,7 +68,7 @@ class HeartbeatTest {
     }
 
     private void watch(String protocol, HeartbeatTimeouts timeouts) {
-        watch = new SocketPeerWatch(1, "INTERNAL", timeouts);
+        watch = new SocketPeerWatch(1, new Connector("INTERNAL"), timeouts);
         watch.start(reports::add);
         watch.watch(List.of(peer(protocol)));
     }
@@ -102,7 +103,7 @@ class HeartbeatTest {
     @Test
     void silenceOutlastsANewRegistrationUntilThatResponds() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            watch = new SocketPeerWatch(1, "INTERNAL", new HeartbeatTimeouts(0, TIMEOUT_MS));
+            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(0, TIMEOUT_MS));
             watch.start(reports::add);
             watchBeside(healthy, 77);
             respond(acceptHeartbeat());
@@ -121,7 +122,7 @@ class HeartbeatTest {
     @Test
     void aSilentPeerThatAcceptsNoConnectionsIsNotReportedToHang() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            watch = new SocketPeerWatch(1, "INTERNAL", new HeartbeatTimeouts(0, TIMEOUT_MS));
+            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(0, TIMEOUT_MS));
             watch.start(reports::add);
             watchBeside(healthy, 77);
             Socket watched = acceptHeartbeat();
@@ -253,7 +254,7 @@ class HeartbeatTest {
     @Test
     void aPeerThatStopsAnsweringIsReportedSilentUntilItAnswersAgain() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            watch = new SocketPeerWatch(1, "INTERNAL", new HeartbeatTimeouts(0, TIMEOUT_MS));
+            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(0, TIMEOUT_MS));
             watch.start(reports::add);
             watch.watch(List.of(
                     peer("PLAINTEXT"),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.controller.transport.Connector;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.PeerWatch.Report;
@@ -31,7 +32,7 @@ class SocketPeerWatchTest {
     private static final int ACCEPT_TIMEOUT_MS = 10_000;
 
     private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
-    private final SocketPeerWatch watch = new SocketPeerWatch(1, "PLAINTEXT", HeartbeatTimeouts.NONE);
+    private final SocketPeerWatch watch = new SocketPeerWatch(1, new Connector("PLAINTEXT"), HeartbeatTimeouts.NONE);
 
     private ServerSocket server;
 
@@ -245,7 +246,7 @@ class SocketPeerWatchTest {
         });
         BrokerRegistration named =
                 GivenBrokers.broker(3, 78, new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", server.getLocalPort()));
-        try (SocketPeerWatch other = new SocketPeerWatch(1, "PLAINTEXT", HeartbeatTimeouts.NONE, resolver)) {
+        try (SocketPeerWatch other = new SocketPeerWatch(1, new Connector("PLAINTEXT", resolver), HeartbeatTimeouts.NONE)) {
             other.start(reports::add);
             other.watch(List.of(named));
             assertThat(asked.await(ACCEPT_TIMEOUT_MS, TimeUnit.MILLISECONDS)).isTrue();

@@ -7,6 +7,7 @@ import static io.regent.controller.link.Fixtures.to1;
 import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.transport.Connector;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.NewReplicas;
@@ -45,7 +46,7 @@ class AbsentBrokerTest {
 
     @AutoClose
     private final BrokerChannels link =
-            new BrokerChannels(new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()), network);
+            new BrokerChannels(new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()), new Connector("PLAINTEXT"), network);
 
     @BeforeEach
     void start() {

@@ -7,6 +7,7 @@ import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.controller.transport.Connector;
 import com.google.common.base.Stopwatch;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
@@ -79,7 +80,7 @@ class BrokerChannelsTest {
 
     private void open(int timeoutMs) {
         link = new BrokerChannels(
-                new LinkSettings(9, "PLAINTEXT", timeoutMs, 100_000_000, Optional.empty()), HostResolver.SYSTEM);
+                new LinkSettings(9, "PLAINTEXT", timeoutMs, 100_000_000, Optional.empty()), new Connector("PLAINTEXT"));
         link.start(events::add);
     }
 
@@ -144,7 +145,7 @@ class BrokerChannelsTest {
             BrokerRegistration controller = broker(9, -1, own.port());
             link = new BrokerChannels(
                     new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.of(controller)),
-                    HostResolver.SYSTEM);
+                    new Connector("PLAINTEXT"));
             link.start(events::add);
             link.setLiveBrokers(TERM, List.of(registration));
             SortedMap<Integer, PartitionSet> metadata = new TreeMap<>();
@@ -407,7 +408,7 @@ class BrokerChannelsTest {
     private void openWith(HostResolver.LookUp lookUp) {
         link.close();
         link = new BrokerChannels(
-                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()), new HostResolver(lookUp));
+                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()), new Connector("PLAINTEXT", new HostResolver(lookUp)));
         link.start(events::add);
     }
 

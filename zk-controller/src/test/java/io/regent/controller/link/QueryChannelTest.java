@@ -5,6 +5,7 @@ import static io.regent.controller.link.Fixtures.image;
 import static io.regent.controller.link.Fixtures.to1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.transport.Connector;
 import io.regent.controller.Term;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.event.Event;
@@ -38,7 +39,7 @@ class QueryChannelTest {
 
     @AutoClose
     private final BrokerChannels link =
-            new BrokerChannels(new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()), network);
+            new BrokerChannels(new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()), new Connector("PLAINTEXT"), network);
 
     @BeforeEach
     void start() {

@@ -58,7 +58,7 @@ class TopicsBodyTest {
 
     private final ControlRequestBuilder requests = new ControlRequestBuilder(
             TERM,
-            new LinkSettings(7, "PLAINTEXT", LinkSettings.DEFAULT_REQUEST_TIMEOUT_MS, 1_000_000, Optional.empty()));
+            new LinkSettings(7, "PLAINTEXT", 30_000, 1_000_000, Optional.empty()));
 
     /** Topics with reassignments, recovering leaders, missing leaders, states and partitions, and lists of many ids. */
     private static ClusterImage anyCluster(long seed) {

@@ -172,7 +172,7 @@ class ControllerLoopTest extends LoopFixture {
         CompletableFuture<ControllerResponse> old = submit();
         long oldTicket = store.commits.get(1).ticket();
         deliver(new StoreEvent.ControllerObserved(true, OptionalInt.of(1), false));
-        pass(Backoff.FIRST_MS);
+        pass(Candidate.FIRST_BACKOFF_MS);
         becomeActive(SECOND);
         CompletableFuture<ControllerResponse> answer = submit();
 
@@ -237,13 +237,13 @@ class ControllerLoopTest extends LoopFixture {
             assertThat(store.elections).isEqualTo(before);
             long waited = 0;
             while (store.elections == before) {
-                pass(Backoff.FIRST_MS);
-                waited += Backoff.FIRST_MS;
+                pass(Candidate.FIRST_BACKOFF_MS);
+                waited += Candidate.FIRST_BACKOFF_MS;
             }
-            assertThat(waited).isGreaterThanOrEqualTo(longest).isLessThanOrEqualTo(Backoff.MAX_MS);
+            assertThat(waited).isGreaterThanOrEqualTo(longest).isLessThanOrEqualTo(Candidate.MAX_BACKOFF_MS);
             longest = waited;
         }
-        assertThat(longest).isEqualTo(Backoff.MAX_MS);
+        assertThat(longest).isEqualTo(Candidate.MAX_BACKOFF_MS);
     }
 
     @Test
@@ -253,7 +253,7 @@ class ControllerLoopTest extends LoopFixture {
         CompletableFuture<ControllerResponse> answer = submit();
         assertThat(store.resignations).containsExactly(FIRST);
         assertThat(answer).isCompletedExceptionally();
-        pass(Backoff.FIRST_MS);
+        pass(Candidate.FIRST_BACKOFF_MS);
         becomeActive(SECOND);
         assertThat(loop.status().active()).isTrue();
     }
@@ -264,7 +264,7 @@ class ControllerLoopTest extends LoopFixture {
         loop.failed(new NoClassDefFoundError("io/regent/Gone"));
         assertThat(store.resignations).containsExactly(FIRST);
         assertThat(loop.status().active()).isFalse();
-        pass(Backoff.FIRST_MS);
+        pass(Candidate.FIRST_BACKOFF_MS);
         becomeActive(SECOND);
         assertThat(loop.status().active()).isTrue();
     }
@@ -343,7 +343,7 @@ class ControllerLoopTest extends LoopFixture {
     void aControllerZnodeFromAnEarlierSessionOfTheNodeIsRetriedWithDelays() {
         deliver(new StoreEvent.SessionStarted(), new StoreEvent.ElectionLost(OptionalInt.of(NODE)));
         assertThat(store.elections).isEqualTo(1);
-        pass(Backoff.FIRST_MS);
+        pass(Candidate.FIRST_BACKOFF_MS);
         assertThat(store.elections).isEqualTo(2);
         deliver(new StoreEvent.ElectionLost(OptionalInt.of(NODE)));
         deliver(new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
@@ -355,7 +355,7 @@ class ControllerLoopTest extends LoopFixture {
         deliver(new StoreEvent.SessionStarted());
         for (int i = 0; i < 10; i++) {
             deliver(new StoreEvent.ElectionFailed("znode /controller_epoch is unreadable"));
-            pass(Backoff.MAX_MS);
+            pass(Candidate.MAX_BACKOFF_MS);
         }
         deliver(new StoreEvent.ElectionFailed("znode /controller_epoch is unreadable"));
         int before = store.elections;

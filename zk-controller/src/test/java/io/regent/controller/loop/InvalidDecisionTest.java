@@ -102,7 +102,7 @@ class InvalidDecisionTest extends LoopFixture {
     private void decideInvalidly() {
         becomeController(FIRST, ID);
         var unused = request();
-        timers.pass(Backoff.FIRST_MS);
+        timers.pass(Candidate.FIRST_BACKOFF_MS);
         run();
     }
 

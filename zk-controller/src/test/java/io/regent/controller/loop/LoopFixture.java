@@ -22,7 +22,7 @@ abstract class LoopFixture {
     }
 
     void start(NodeSettings settings, Core.Factory cores) {
-        loop = new ControllerLoop(settings, new LoopPorts(store, link, peers, timers), metrics, () -> {}, cores);
+        loop = new ControllerLoop(settings, new LoopPorts(store, link, peers, timers), metrics, new TermHistory(0), () -> {}, cores);
         loop.start();
     }
 

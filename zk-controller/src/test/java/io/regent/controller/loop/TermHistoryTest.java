@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TermHistoryTest {
 
-    private final TermHistory history = new TermHistory();
+    private final TermHistory history = new TermHistory(500);
 
     @Test
     void aTermHasTheFirstTimeOfEachStageInTheirOrder() {
@@ -18,6 +18,7 @@ class TermHistoryTest {
 
         assertThat(history.terms()).hasSize(1);
         assertThat(history.terms().getFirst().epoch()).isEqualTo(7);
+        assertThat(history.terms().getFirst().electedMs()).isEqualTo(1_500);
         assertThat(history.terms().getFirst().stagesMs().toString()).isEqualTo("{elected=3, loaded=5, decided=1}");
     }
 
@@ -33,5 +34,6 @@ class TermHistoryTest {
         assertThat(history.terms().getFirst().epoch()).isEqualTo(11);
         assertThat(history.deaths()).hasSize(TermHistory.KEPT);
         assertThat(history.deaths().getLast().brokerId()).isEqualTo(TermHistory.KEPT + 10);
+        assertThat(history.deaths().getLast().noticedMs()).isEqualTo(500 + TermHistory.KEPT + 10);
     }
 }

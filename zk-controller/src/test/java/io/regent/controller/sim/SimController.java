@@ -1,5 +1,7 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.loop.TermHistory;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.loop.ControllerLoop;
@@ -59,7 +61,7 @@ final class SimController {
                         "PLAINTEXT",
                         1_000,
                         100_000_000,
-                        node.role().isBroker() ? Optional.empty() : Optional.of(registration)),
+                        node.role().isBroker() ? Optional.empty() : Optional.of(registration)), new Connector("PLAINTEXT"),
                 new SimTransport(world.network(), node, process, world::failed));
         this.loop = new ControllerLoop(
                 new NodeSettings(
@@ -77,7 +79,7 @@ final class SimController {
                         true,
                         10_000),
                 new LoopPorts(store, channels, peers, new SimThread(process, world::failed)),
-                metrics,
+                metrics, new TermHistory(0),
                 this::wakeUp);
     }
 

@@ -3,6 +3,7 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.controller.transport.Connector;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.link.BrokerChannels;
@@ -93,7 +94,7 @@ class PreferredTermTest {
                 new NodeSettings(id, candidacy, onlyRules, ControllerSettings.DEFAULTS, false, 300_000),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
-                        new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered), HostResolver.SYSTEM),
+                        new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered), new Connector(speaksTo)),
                 PeerWatch.NONE));
         controller.start();
         return new Node(session, controller, listener);

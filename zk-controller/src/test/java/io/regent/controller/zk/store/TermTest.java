@@ -3,6 +3,9 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.controller.loop.ControllerNode;
+import java.nio.charset.StandardCharsets;
+import io.regent.metadata.znode.TopicZnode;
 import com.google.common.collect.Streams;
 import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.event.ControllerResponse;
@@ -96,12 +99,17 @@ class TermTest {
         });
     }
 
+    private TopicId storedId(String topic) throws Exception {
+        return TopicZnode.decode(topic, zk.read(TopicZnode.path(topic)).getBytes(StandardCharsets.UTF_8)).id();
+    }
+
     @Test
     void aTopicWrittenByAToolGetsLeadersAndAnIdAndCanGrow() throws Exception {
         TestNode active = active();
         zk.create("/brokers/topics/by-hand", "{\"version\":1,\"partitions\":{\"0\":[1,2]}}");
         await().atMost(PATIENCE).until(() -> zk.exists("/brokers/topics/by-hand/partitions/0/state"));
-        assertThat(zk.read("/brokers/topics/by-hand")).contains("\"topic_id\":");
+        TopicId id = storedId("by-hand");
+        assertThat(id).isNotEqualTo(TopicId.NONE);
 
         zk.set("/brokers/topics/by-hand", "{\"version\":1,\"partitions\":{\"0\":[1,2],\"1\":[3,1]}}");
         await().atMost(PATIENCE)
@@ -111,7 +119,7 @@ class TermTest {
                         .anyMatch(state -> state.topicName().equals("by-hand")
                                 && state.partitionIndex() == 1
                                 && state.leader() == 3));
-        assertThat(zk.read("/brokers/topics/by-hand")).contains("\"topic_id\":");
+        assertThat(storedId("by-hand")).isEqualTo(id);
 
         ZKUtil.deleteRecursive(zk.admin, "/brokers/topics/by-hand");
         await().atMost(PATIENCE)
@@ -182,12 +190,14 @@ class TermTest {
     void whenTheControllersSessionExpiresAnotherTakesOverAndItsBrokerRegistersAgain() throws Exception {
         createTopic("orders");
         TestNode first = active();
+        long oldEpoch = first.controller().status().image().broker(first.id()).orElseThrow().epoch();
         zk.expire(first.session());
-        await().atMost(PATIENCE)
-                .until(() -> nodes.stream()
-                        .anyMatch(node -> node.controller().isActive()
-                                && node.controller().knownControllerEpoch() == 2
-                                && node.controller().status().image().brokers().size() == 3));
+        await().atMost(PATIENCE).until(() -> nodes.stream().anyMatch(node -> node.id() != first.id() && node.controller().isActive()));
+        await().atMost(PATIENCE).until(() -> !first.controller().isActive());
+        ControllerNode successor = active().controller();
+        await().atMost(PATIENCE).until(() -> successor.status().image().broker(first.id()).filter(broker -> broker.epoch() > oldEpoch).isPresent());
+        assertThat(successor.knownControllerEpoch()).isEqualTo(2);
+        assertThat(successor.status().image().brokers()).hasSize(3);
         assertThat(createTopic("more").outcome()).isEqualTo(Outcome.OK);
     }
 

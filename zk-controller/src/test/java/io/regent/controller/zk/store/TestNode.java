@@ -1,5 +1,6 @@
 package io.regent.controller.zk.store;
 
+import io.regent.controller.transport.Connector;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.event.ControllerRequests;
@@ -44,7 +45,7 @@ record TestNode(
                 new NodeSettings(id, Candidacy.ORDINARY, false, SETTINGS, false, 300_000),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
-                        new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()), HostResolver.SYSTEM),
+                        new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()), new Connector("PLAINTEXT")),
                 PeerWatch.NONE));
         controller.start();
         return new TestNode(id, session, registrar, controller, broker);

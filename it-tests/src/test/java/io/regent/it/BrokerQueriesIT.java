@@ -3,13 +3,12 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.transport.Connector;
 import io.regent.controller.Term;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.event.Event;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.port.LinkEvent;
-import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -68,7 +67,8 @@ class BrokerQueriesIT {
     /** Announces nothing, so the brokers take it for a client. */
     @AutoClose
     private final BrokerChannels link = new BrokerChannels(
-            new LinkSettings(TERM.controllerId(), "PLAINTEXT", 30_000, 1 << 20, Optional.empty()), new Connector("PLAINTEXT"));
+            new LinkSettings(TERM.controllerId(), "PLAINTEXT", 30_000, 1 << 20, Optional.empty()),
+            new Connector("PLAINTEXT"));
 
     @BeforeAll
     static void startCluster() throws Exception {
@@ -95,7 +95,7 @@ class BrokerQueriesIT {
             link.query(TERM, new BrokerQuery.Settings(broker, BROKER_EPOCH));
             await().atMost(ItCluster.TIMEOUT)
                     .untilAsserted(
-                            () -> assertThat(answers).contains(new Event.SettingsAnswered(broker, BROKER_EPOCH, 2)));
+                            () -> assertThat(answers).contains(new Event.SettingsReceived(broker, BROKER_EPOCH, 2)));
         }
     }
 
@@ -152,15 +152,15 @@ class BrokerQueriesIT {
 
     private Map<PartitionId, LogEnd> logEnds() {
         Map<PartitionId, LogEnd> ends = new HashMap<>();
-        answers.forEach(answer -> ends.putAll(((Event.LogEndsAnswered) answer).ends()));
+        answers.forEach(answer -> ends.putAll(((Event.LogEndsReceived) answer).ends()));
         return ends;
     }
 
     /** By name, so that each broker also has to confirm its id. */
     private void connect() {
         link.start(event -> {
-            if (event instanceof LinkEvent.Answered answered) {
-                answers.add(answered.answer());
+            if (event instanceof LinkEvent.ResponseReceived answered) {
+                answers.add(answered.response());
             }
         });
         link.setLiveBrokers(

@@ -219,7 +219,7 @@ public final class ClusterImage {
      * The target replicas in {@code /admin/reassign_partitions} that are not reached yet, by partition. Empty if the znode
      * does not exist or is unreadable.
      */
-    public Optional<SortedMap<PartitionId, Replicas>> reassignmentOrders() {
+    public Optional<SortedMap<PartitionId, Replicas>> requestedReassignments() {
         return ledger.reassignments().targets();
     }
 

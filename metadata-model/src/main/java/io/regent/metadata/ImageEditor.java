@@ -354,13 +354,13 @@ public final class ImageEditor {
     }
 
     /** Replaces the content of {@code /admin/reassign_partitions}. */
-    public ImageEditor setReassignmentOrders(RequestedReassignments orders) {
+    public ImageEditor setRequestedReassignments(RequestedReassignments orders) {
         ledger = ledger.withReassignments(orders);
         return this;
     }
 
     /** The content of {@code /admin/reassign_partitions}, edits included. */
-    public RequestedReassignments reassignmentOrders() {
+    public RequestedReassignments requestedReassignments() {
         return ledger.reassignments();
     }
 
@@ -486,7 +486,7 @@ public final class ImageEditor {
         if (edited == null) {
             TopicImage topic = topics.get(name);
             if (topic == null) {
-                throw new IllegalArgumentException("there is no topic '" + name + "' to edit");
+                throw new IllegalArgumentException("cannot edit topic '" + name + "': it does not exist");
             }
             edited = new OpenTopic(topic);
             open.put(name, edited);

@@ -19,16 +19,16 @@ public record LogComparison(long sinceTick, boolean ordered, PMap<Integer, Probe
      * The query to one registration of a broker.
      *
      * @param end empty until the broker responds
-     * @param answeredTick meaningless until then
+     * @param responseTick meaningless until then
      */
-    public record Probe(long brokerEpoch, long askedTick, Optional<LogEnd> end, long answeredTick) {
+    public record Probe(long brokerEpoch, long queryTick, Optional<LogEnd> end, long responseTick) {
 
-        public static Probe asked(long brokerEpoch, long tick) {
+        public static Probe queried(long brokerEpoch, long tick) {
             return new Probe(brokerEpoch, tick, Optional.empty(), tick);
         }
 
-        public Probe answered(LogEnd found, long tick) {
-            return new Probe(brokerEpoch, askedTick, Optional.of(found), tick);
+        public Probe responded(LogEnd found, long tick) {
+            return new Probe(brokerEpoch, queryTick, Optional.of(found), tick);
         }
     }
 
@@ -36,7 +36,7 @@ public record LogComparison(long sinceTick, boolean ordered, PMap<Integer, Probe
         return new LogComparison(tick, false, HashTreePMap.empty());
     }
 
-    public LogComparison asOrdered() {
+    public LogComparison asRequested() {
         return new LogComparison(sinceTick, true, probes);
     }
 

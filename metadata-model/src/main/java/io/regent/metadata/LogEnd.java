@@ -3,7 +3,7 @@ package io.regent.metadata;
 /**
  * Where the log of a replica ends.
  *
- * @param epoch the leader epoch of the last record; -1 if the log has no record with an epoch, or the broker does not tell
+ * @param epoch the leader epoch of the last record; -1 if the log has no record with an epoch, or the broker does not report it
  * @param offset the log end offset
  */
 public record LogEnd(int epoch, long offset) {

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 
 /**
  * The content of {@code /admin/reassign_partitions}, with the id and version of the znode. Tools may replace the znode at any
- * time, and the controller must not overwrite orders that it has not read. Immutable.
+ * time, and the controller must not overwrite requests that it has not read. Immutable.
  *
- * @param targets the target replicas by partition; empty if the znode does not exist or is unreadable, or if all orders are
+ * @param targets the target replicas by partition; empty if the znode does not exist or is unreadable, or if all reassignments are
  *     done
  * @param czxid the transaction that created the znode
  * @param version its {@code dataVersion}
@@ -37,7 +37,7 @@ public record RequestedReassignments(Optional<SortedMap<PartitionId, Replicas>> 
         return targets.isEmpty() || czxid > known.czxid || (czxid == known.czxid && version > known.version);
     }
 
-    /** The orders that remain: the znode is overwritten with them, or deleted if there are none. */
+    /** The reassignments that remain: the znode is overwritten with them, or deleted if there are none. */
     public RequestedReassignments left(SortedMap<PartitionId, Replicas> rest) {
         return rest.isEmpty()
                 ? new RequestedReassignments(Optional.empty(), czxid, version)

@@ -70,7 +70,7 @@ final class BrokerChanges {
     }
 
     /** A broker has deleted replicas: of topics that are deleted, or those that a reassignment removed. */
-    Decision stopReplicaAnswered(ClusterImage now, Event.StopReplicaAnswered event) {
+    Decision onStopReplicaResponse(ClusterImage now, Event.StopReplicaResponseReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         if (now.isLive(event.brokerId(), event.brokerEpoch())) {
             TopicDeletions.confirmed(builder, now, event);
@@ -82,9 +82,9 @@ final class BrokerChanges {
 
     /**
      * A broker said which of its replicas it serves, and which it cannot, be it for a failed log directory or because it
-     * refuses them: others lead these, and they are not in sync, until it starts anew or serves them after all.
+     * refuses them: others lead these, and they are not in sync, until it restarts or serves them after all.
      */
-    Decision leaderAndIsrAnswered(ClusterImage now, Event.LeaderAndIsrAnswered event) {
+    Decision onLeaderAndIsrResponse(ClusterImage now, Event.LeaderAndIsrResponseReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         boolean isCurrent = now.isLive(event.brokerId(), event.brokerEpoch());
         Set<PartitionId> before = now.offlineReplicas(event.brokerId());
@@ -112,7 +112,7 @@ final class BrokerChanges {
         event.refused()
                 .minus(PartitionSet.of(before))
                 .forEach(partition -> warnings.add("broker " + event.brokerId() + " refuses to serve its replica of "
-                        + partition + ", which counts as offline until it restarts"));
+                        + partition + "; the replica is treated as offline until the broker restarts"));
         warnings.addTo(builder);
         return builder.build();
     }

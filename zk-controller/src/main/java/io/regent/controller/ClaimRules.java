@@ -63,7 +63,7 @@ final class ClaimRules {
 
     /**
      * The leader has responded, so it is not just the registration of a process that died unnoticed, as after a power cut. Replicas
-     * that are behind it have no right to lead any more.
+     * that are behind it are no longer eligible to lead.
      */
     static LeaderClaims afterLeaderResponded(LeaderClaims claims, IntPredicate isSuspected) {
         return new LeaderClaims(claims.eligible(), claims.recent().filter(isSuspected), Replicas.NONE);

@@ -34,14 +34,14 @@ public final class Controller {
     private final ConfigUpdates configUpdates;
     private final ProducerIdBlocks producerIds;
     private final Features features;
-    private final QueryResponses queryAnswers;
+    private final QueryResponses queryResponses;
 
     /** @param term under whose controller epoch it decides */
     public Controller(ControllerSettings settings, Term term) {
         this(settings, term, OptionalInt.empty());
     }
 
-    /** @param unregistered the active controller where it is no broker: it gets metadata like one, since it answers clients */
+    /** @param unregistered the active controller if it is a controller-only node: it gets metadata like one, since it serves clients */
     public Controller(ControllerSettings settings, Term term, OptionalInt unregistered) {
         this.term = term;
         this.unregistered = unregistered;
@@ -59,7 +59,7 @@ public final class Controller {
         this.configUpdates = new ConfigUpdates(settings, term);
         this.producerIds = new ProducerIdBlocks(term, unregistered);
         this.features = new Features(settings, term);
-        this.queryAnswers = new QueryResponses(settings, term);
+        this.queryResponses = new QueryResponses(settings, term);
     }
 
     /** The term under whose controller epoch it decides. */
@@ -75,8 +75,8 @@ public final class Controller {
             case Event.DeletionsObserved deletions -> topicDeletions.observed(now, deletions);
             case Event.ReassignmentsObserved observed -> reassignments.observed(now, observed);
             case Event.TopicsObserved observed -> topicChanges.observed(now, observed);
-            case Event.LeaderAndIsrAnswered answered -> brokerChanges.leaderAndIsrAnswered(now, answered);
-            case Event.StopReplicaAnswered answered -> brokerChanges.stopReplicaAnswered(now, answered);
+            case Event.LeaderAndIsrResponseReceived responded -> brokerChanges.onLeaderAndIsrResponse(now, responded);
+            case Event.StopReplicaResponseReceived responded -> brokerChanges.onStopReplicaResponse(now, responded);
             case Event.PreferredElectionsObserved ordered -> elections.observed(now, ordered);
             case Event.IsrChangesObserved changes -> isrChanges.observed(now, changes);
             case Event.LogDirEventsObserved failures -> brokerChanges.logDirsFailed(now, failures);
@@ -84,9 +84,9 @@ public final class Controller {
             case Event.BrokerConfigObserved config -> configUpdates.brokerObserved(now, config);
             case Event.ProducerIdsObserved ids -> producerIds.observed(now, ids);
             case Event.FeaturesObserved observed -> features.observed(now, observed);
-            case Event.LogEndsAnswered answered -> queryAnswers.logEnds(now, answered);
-            case Event.SettingsAnswered answered -> queryAnswers.settings(now, answered);
-            case Event.ComparisonsTimedOut timedOut -> queryAnswers.timedOut(now, timedOut);
+            case Event.LogEndsReceived responded -> queryResponses.logEnds(now, responded);
+            case Event.SettingsReceived responded -> queryResponses.settings(now, responded);
+            case Event.ComparisonsTimedOut timedOut -> queryResponses.timedOut(now, timedOut);
             case Event.RebalanceDue due -> elections.rebalance(now);
             case ControllerRequests.CreateTopics request -> topicCreation.requested(now, request);
             case ControllerRequests.CreatePartitions request -> partitionCreation.requested(now, request);

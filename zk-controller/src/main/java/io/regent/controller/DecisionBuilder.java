@@ -193,7 +193,7 @@ final class DecisionBuilder {
         editor.setState(partition, editor.state(partition));
     }
 
-    /** Has the state of this partition, which somebody else wrote, sent to all brokers. */
+    /** Sends all brokers the state of this partition, which another client wrote. */
     void announceState(PartitionId partition) {
         touch(partition);
         learned.add(partition);
@@ -204,7 +204,7 @@ final class DecisionBuilder {
         questioned.add(brokerId);
     }
 
-    /** Has an order or notification deleted that is done. */
+    /** Deletes the znode of an admin request or notification that has been handled. */
     void deleteZnode(ReadZnode znode) {
         consumed.add(znode);
     }
@@ -220,16 +220,16 @@ final class DecisionBuilder {
     }
 
     /**
-     * Drops each order of {@code /admin/reassign_partitions} whose partition is not being reassigned as ordered: it has
+     * Drops each entry of {@code /admin/reassign_partitions} whose partition is not being reassigned as requested: it has
      * arrived, was reassigned elsewhere, is being deleted, or could not be reassigned.
      */
-    private void dropSettledOrders() {
-        RequestedReassignments orders = editor.reassignmentOrders();
+    private void dropSettledRequests() {
+        RequestedReassignments orders = editor.requestedReassignments();
         orders.targets().ifPresent(targets -> {
             SortedMap<PartitionId, Replicas> running = new TreeMap<>(targets);
             running.entrySet().removeIf(order -> !isRunning(order.getKey(), order.getValue()));
             if (running.isEmpty() || running.size() < targets.size()) {
-                editor.setReassignmentOrders(orders.left(running));
+                editor.setRequestedReassignments(orders.left(running));
             }
         });
     }
@@ -245,8 +245,8 @@ final class DecisionBuilder {
         return build(Optional.empty(), false);
     }
 
-    Decision build(ControllerResponse answer) {
-        return build(Optional.of(answer), false);
+    Decision build(ControllerResponse response) {
+        return build(Optional.of(response), false);
     }
 
     /** The first decision of a term. */
@@ -254,12 +254,12 @@ final class DecisionBuilder {
         return build(Optional.empty(), true);
     }
 
-    private Decision build(Optional<ControllerResponse> answer, boolean beginsTerm) {
-        dropSettledOrders();
+    private Decision build(Optional<ControllerResponse> response, boolean beginsTerm) {
+        dropSettledRequests();
         partitionWarnings.addTo(this);
         OptionalLong timeoutTick = needsTimeout ? OptionalLong.of(tick()) : OptionalLong.empty();
         FollowUps notices =
                 new FollowUps(learned.build(), questioned, queries(), timeoutTick, restarted, consumed, warnings);
-        return new Decision(editor.delta(), changes, answer, beginsTerm, notices);
+        return new Decision(editor.delta(), changes, response, beginsTerm, notices);
     }
 }

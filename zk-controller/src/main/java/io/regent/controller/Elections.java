@@ -58,15 +58,15 @@ final class Elections {
     Decision observed(ClusterImage now, Event.PreferredElectionsObserved event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         WarningList warnings = new WarningList();
-        // Somebody may have named a partition twice, or numbers that are too high for a set of bits.
+        // The request may name a partition twice, or numbers that are too high for a bit set.
         new TreeSet<>(event.partitions()).forEach(partition -> {
             Outcome outcome = check(now, partition);
             if (outcome.isOk()) {
                 outcome = electPreferred(builder, now, partition);
             }
             if (!outcome.isOk() && outcome.error() != ErrorCode.ELECTION_NOT_NEEDED) {
-                warnings.add("the preferred election of " + partition + ", which "
-                        + event.order().path() + " ordered, is dropped: " + outcome.message());
+                warnings.add("ignoring the preferred leader election of " + partition + " requested in "
+                        + event.order().path() + ": " + outcome.message());
             }
         });
         warnings.addTo(builder);
@@ -88,7 +88,7 @@ final class Elections {
         Assignment assignment = now.assignment(partition);
         PartitionState state = now.state(partition);
         if (state.leader() == assignment.preferredLeader()) {
-            return Outcome.refused(ErrorCode.ELECTION_NOT_NEEDED, "The preferred replica leads already.");
+            return Outcome.refused(ErrorCode.ELECTION_NOT_NEEDED, "The preferred replica is already the leader.");
         }
         Optional<LeaderElection.Result> result = preferred(now, partition, assignment);
         result.ifPresent(r -> builder.elect(partition, r));
@@ -105,7 +105,8 @@ final class Elections {
             DecisionBuilder builder, ClusterImage now, PartitionId partition, PartitionStateDecider decider) {
         PartitionState state = now.state(partition);
         if (state.hasLeader() && now.isLive(state.leader())) {
-            return Outcome.refused(ErrorCode.ELECTION_NOT_NEEDED, "Broker " + state.leader() + " leads.");
+            return Outcome.refused(
+                    ErrorCode.ELECTION_NOT_NEEDED, "Broker " + state.leader() + " is already the leader.");
         }
         decider.decide(partition);
         if (state.exists() && !builder.state(partition).hasLeader()) {
@@ -114,7 +115,7 @@ final class Elections {
                 return Outcome.refused(
                         ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
                         "Brokers " + election.suspects()
-                                + " have all records and may be alive. Try again when their ZooKeeper sessions have ended.");
+                                + " have all records and may still be alive. Retry after their ZooKeeper sessions have expired.");
             }
             election.advance(true);
             // The new leader may be all that a reassignment waited for.
@@ -123,7 +124,7 @@ final class Elections {
         return builder.state(partition).hasLeader()
                         || builder.edit().comparisons().of(partition).isPresent()
                 ? Outcome.OK
-                : PendingElections.nobodyAvailable(now, partition);
+                : PendingElections.noReplicaAvailable(now, partition);
     }
 
     private static Optional<LeaderElection.Result> preferred(

@@ -61,8 +61,10 @@ final class IsrChangeRequests {
         for (int i = 0; i < results.size(); i++) {
             ControllerResponse.AlteredPartition result = results.get(i);
             if (!result.outcome().isOk()) {
-                warnings.add("broker " + request.brokerId() + " may not make the ISR of " + result.topic() + "-"
-                        + result.partition() + " " + request.partitions().get(i).isr() + ": "
+                warnings.add("rejected the request of broker " + request.brokerId() + " to change the ISR of "
+                        + result.topic() + "-"
+                        + result.partition() + " to "
+                        + request.partitions().get(i).isr() + ": "
                         + result.outcome().message());
             }
         }
@@ -76,7 +78,7 @@ final class IsrChangeRequests {
      */
     private static Decision refusedWhole(
             DecisionBuilder builder, ControllerRequests.AlterPartition request, Outcome why) {
-        builder.warn("broker " + request.brokerId() + " may not change the ISR of "
+        builder.warn("rejected the request of broker " + request.brokerId() + " to change the ISR of "
                 + request.partitions().size() + " partitions: " + why.message());
         return builder.build(new ControllerResponse.PartitionsAltered(why, List.of()));
     }
@@ -112,7 +114,7 @@ final class IsrChangeRequests {
     private static Outcome unknownTopic(ClusterImage now) {
         boolean mayBeUnreadable = now.topics().stream().anyMatch(TopicImage::isUnreadable);
         return mayBeUnreadable
-                ? unreadable("Perhaps the topic of this id")
+                ? unreadable("A topic that may have this id")
                 : Outcome.refused(ErrorCode.UNKNOWN_TOPIC_ID, "No topic has this id.");
     }
 
@@ -178,7 +180,7 @@ final class IsrChangeRequests {
     private static Outcome unreadable(String what) {
         return Outcome.refused(
                 ErrorCode.UNKNOWN_SERVER_ERROR,
-                what + " is ignored until its znode is repaired; see the log of the controller.");
+                what + " is ignored until its znode is repaired; see the controller's log.");
     }
 
     private static ControllerResponse.AlteredPartition refused(PartitionChange change, Outcome outcome) {
@@ -188,12 +190,15 @@ final class IsrChangeRequests {
 
     private static Outcome checkEpochs(PartitionState state, PartitionChange change) {
         if (change.leaderEpoch() > state.leaderEpoch() || change.partitionEpoch() > state.version()) {
-            return Outcome.refused(ErrorCode.NOT_CONTROLLER, "The leader knows newer epochs than this controller.");
+            return Outcome.refused(
+                    ErrorCode.NOT_CONTROLLER,
+                    "The leader has a newer leader epoch or partition epoch than this controller.");
         }
         if (change.leaderEpoch() < state.leaderEpoch()) {
             return Outcome.refused(
                     ErrorCode.FENCED_LEADER_EPOCH,
-                    "Leader epoch " + change.leaderEpoch() + " is stale, it is " + state.leaderEpoch() + " now.");
+                    "Leader epoch " + change.leaderEpoch() + " is stale; the current one is " + state.leaderEpoch()
+                            + ".");
         }
         return Outcome.OK;
     }
@@ -218,14 +223,17 @@ final class IsrChangeRequests {
         if (change.partitionEpoch() < state.version()) {
             return Outcome.refused(
                     ErrorCode.INVALID_UPDATE_VERSION,
-                    "Partition epoch " + change.partitionEpoch() + " is stale, it is " + state.version() + " now.");
+                    "Partition epoch " + change.partitionEpoch() + " is stale; the current one is " + state.version()
+                            + ".");
         }
         if (change.recovery() == LeaderRecovery.RECOVERING && isr.size() > 1) {
             return Outcome.refused(
-                    ErrorCode.INVALID_REQUEST, "A leader that recovers is alone in its ISR, not " + isr + ".");
+                    ErrorCode.INVALID_REQUEST,
+                    "A recovering leader must be the only member of the ISR, but the request has " + isr + ".");
         }
         if (change.recovery() == LeaderRecovery.RECOVERING && state.recovery() == LeaderRecovery.RECOVERED) {
-            return Outcome.refused(ErrorCode.INVALID_REQUEST, "A leader that has recovered does not begin again.");
+            return Outcome.refused(
+                    ErrorCode.INVALID_REQUEST, "The leader recovery state cannot change from RECOVERED to RECOVERING.");
         }
         if (state.leader() != brokerId) {
             return Outcome.refused(
@@ -235,7 +243,8 @@ final class IsrChangeRequests {
         if (!isr.contains(brokerId) || isr.hasDuplicates() || !replicas.containsAll(isr)) {
             return Outcome.refused(
                     ErrorCode.INVALID_REQUEST,
-                    "ISR " + isr + " is not a set of replicas of " + replicas + " with the leader " + brokerId + ".");
+                    "ISR " + isr + " must be a subset of the replicas " + replicas + " and contain the leader "
+                            + brokerId + ".");
         }
         // Only new members must be eligible: a leader that shuts down may still add the replica that takes over.
         Replicas ineligible = isr.without(state.isr()).filter(id -> !now.isReplicaEligible(id, partition));
@@ -249,7 +258,7 @@ final class IsrChangeRequests {
         if (!restarted.isEmpty()) {
             return Outcome.refused(
                     ErrorCode.INELIGIBLE_REPLICA,
-                    "Replicas " + restarted + " have other broker epochs than the request names.");
+                    "Replicas " + restarted + " have stale broker epochs in the request.");
         }
         return Outcome.OK;
     }

@@ -44,7 +44,7 @@ final class LeaderElection {
                 .map(r -> new Result(r.leader(), r.isr(), r.recovery(), Reason.CONTROLLED_SHUTDOWN));
     }
 
-    /** The leader stays if it may, else another member of the ISR leads; who is no replica any more leaves the ISR. */
+    /** The leader stays if it may, else another member of the ISR leads; brokers that are no longer replicas leave the ISR. */
     static Optional<Result> reassigned(
             Replicas replicas, PartitionState state, IntPredicate eligible, IntPredicate online, Reason reason) {
         Replicas members = state.isr().filter(replicas::contains);

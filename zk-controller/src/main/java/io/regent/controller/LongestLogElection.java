@@ -61,10 +61,10 @@ final class LongestLogElection {
         return better.without(claims.doubtful()).filter(image::isSuspected);
     }
 
-    /** @param isOrdered whether an operator requests an unclean election in this step */
-    void advance(boolean isOrdered) {
+    /** @param isRequested whether an operator requests an unclean election in this step */
+    void advance(boolean isRequested) {
         Optional<LogComparison> running = builder.edit().comparisons().of(partition);
-        boolean ordered = isOrdered || running.filter(LogComparison::ordered).isPresent();
+        boolean ordered = isRequested || running.filter(LogComparison::ordered).isPresent();
         boolean mayBeUnclean = ordered || UncleanElection.isAllowed(image, partition.topic(), settings);
         if (live.isEmpty() || (entitled.isEmpty() && !mayBeUnclean)) {
             builder.endComparison(partition);
@@ -72,12 +72,12 @@ final class LongestLogElection {
         }
         LogComparison begun = running.orElseGet(() -> LogComparison.begin(builder.tick()));
         Replicas contenders = complete.isEmpty() ? live : entitled;
-        LogComparison comparison = query(ordered ? begun.asOrdered() : begun, contenders);
+        LogComparison comparison = query(ordered ? begun.asRequested() : begun, contenders);
         Replicas absent =
                 complete.isEmpty() && !entitled.isEmpty() && !ordered ? replicas.without(live) : Replicas.NONE;
         Replicas suspects = suspects();
         if (!suspects.isEmpty()) {
-            waitFor(comparison, "the suspected brokers " + suspects + " respond or their ZooKeeper sessions end");
+            waitFor(comparison, "the suspected brokers " + suspects + " respond or their ZooKeeper sessions expire");
         } else if (!absent.isEmpty() && !hasExpired(comparison.sinceTick())) {
             waitFor(
                     comparison,
@@ -92,15 +92,15 @@ final class LongestLogElection {
 
     /** A single contender has nothing to be compared with. */
     private LogComparison query(LogComparison comparison, Replicas contenders) {
-        Replicas unasked = contenders.filter(
+        Replicas unqueried = contenders.filter(
                 id -> contenders.size() > 1 && probe(comparison, id).isEmpty());
-        return queryAgain(comparison, unasked);
+        return queryAgain(comparison, unqueried);
     }
 
     private LogComparison queryAgain(LogComparison comparison, Replicas brokers) {
         LogComparison next = comparison;
         for (int id : brokers.toList()) {
-            next = next.with(id, Probe.asked(epochOf(id), builder.tick()));
+            next = next.with(id, Probe.queried(epochOf(id), builder.tick()));
             builder.queryLogEnd(id, partition);
         }
         return next;
@@ -117,7 +117,7 @@ final class LongestLogElection {
 
     private boolean isPending(LogComparison comparison, int brokerId) {
         return probe(comparison, brokerId)
-                .filter(probe -> probe.end().isEmpty() && !hasExpired(probe.askedTick()))
+                .filter(probe -> probe.end().isEmpty() && !hasExpired(probe.queryTick()))
                 .isPresent();
     }
 
@@ -148,9 +148,10 @@ final class LongestLogElection {
         Replicas unseen = absent.union(
                 contenders.filter(id -> id != winner && end(comparison, id).isEmpty()));
         if (!unseen.isEmpty()) {
-            builder.warnOfPartition("Broker " + winner + " leads partition " + partition + " after a wait of "
-                    + settings.recoveryTimeoutMs() + " ms for the replicas " + unseen
-                    + ". Records that only they have are lost.");
+            builder.warnOfPartition(
+                    "Elected broker " + winner + " as the leader of partition " + partition + " after waiting "
+                            + settings.recoveryTimeoutMs() + " ms for the replicas " + unseen
+                            + ". Records that exist only on those replicas are lost.");
         }
         builder.elect(partition, result(winner));
         builder.edit()
@@ -187,7 +188,7 @@ final class LongestLogElection {
         return contenders.filter(id -> state.isr().contains(id)
                 && probe(comparison, id)
                         .filter(probe -> probe.end().isPresent()
-                                && probe.askedTick() < best.get().answeredTick())
+                                && probe.queryTick() < best.get().responseTick())
                         .isPresent());
     }
 

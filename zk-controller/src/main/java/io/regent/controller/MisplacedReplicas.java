@@ -19,7 +19,7 @@ final class MisplacedReplicas {
     private final OptionalInt controllerOnlyNode;
 
     /**
-     * @param controllerOnlyNode the active controller where it is no broker
+     * @param controllerOnlyNode the active controller if it is a controller-only node
      */
     MisplacedReplicas(OptionalInt controllerOnlyNode) {
         this.controllerOnlyNode = controllerOnlyNode;
@@ -50,7 +50,7 @@ final class MisplacedReplicas {
         if (!moved.isEmpty()) {
             builder.edit().setAssignment(partition, Assignment.of(Replicas.of(moved)));
             builder.warn("partition " + partition + " was placed on node " + controllerOnlyNode.getAsInt()
-                    + ", which is only a controller: its replicas are now " + moved);
+                    + ", which is a controller-only node; its replicas are now " + moved);
         }
     }
 }

@@ -141,7 +141,7 @@ final class PartitionStateDecider {
                 .ifPresentOrElse(result -> builder.elect(partition, result), () -> elect(partition, replicas, state));
     }
 
-    /** The replicas that must be stopped when only these are left: a registered broker may go on to lead in an old epoch. */
+    /** The replicas that must be stopped when only these are left: a registered broker may continue to lead in an old epoch. */
     private Replicas stopping(PartitionId partition, Replicas left) {
         Assignment before = builder.assignment(partition);
         return builder.state(partition).exists()
@@ -218,7 +218,7 @@ final class PartitionStateDecider {
         Replicas members = state.isr().filter(replicas::contains);
         Replicas isr = members.filter(online(partition));
         if (!isr.equals(state.isr())) {
-            Reason reason = members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_MENDED;
+            Reason reason = members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_REPAIRED;
             builder.elect(partition, new LeaderElection.Result(state.leader(), isr, state.recovery(), reason));
             if (isr.size() == 1 && !isRegent(state.leader())) {
                 builder.edit()

@@ -46,11 +46,11 @@ public final class PendingElections {
         SortedMap<PartitionId, Outcome> results = new TreeMap<>(outcomes);
         awaited.stream()
                 .filter(partition -> !image.state(partition).hasLeader())
-                .forEach(partition -> results.put(partition, nobodyAvailable(image, partition)));
+                .forEach(partition -> results.put(partition, noReplicaAvailable(image, partition)));
         return Optional.of(new ControllerResponse.LeadersElected(results));
     }
 
-    static Outcome nobodyAvailable(ClusterImage image, PartitionId partition) {
+    static Outcome noReplicaAvailable(ClusterImage image, PartitionId partition) {
         return Outcome.refused(
                 ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
                 "None of the replicas " + image.assignment(partition).replicas() + " is available.");

@@ -69,7 +69,7 @@ final class Placement {
     }
 
     /**
-     * Partitions that are added to a topic, so that they go on where its first ones began.
+     * Partitions that are added to a topic, so that they continue the placement of its first ones.
      *
      * @param firstLeader the preferred leader of the topic's partition 0
      */

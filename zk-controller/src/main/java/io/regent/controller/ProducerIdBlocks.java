@@ -26,7 +26,7 @@ final class ProducerIdBlocks {
     private final Term term;
     private final OptionalInt unregistered;
 
-    /** @param unregistered the active controller where it is no broker; it needs producer ids for its own clients */
+    /** @param unregistered the active controller if it is a controller-only node; it needs producer ids for its own clients */
     ProducerIdBlocks(Term term, OptionalInt unregistered) {
         this.term = term;
         this.unregistered = unregistered;
@@ -60,17 +60,19 @@ final class ProducerIdBlocks {
         }
         if (now.producerIds().isUnreadable()) {
             return Outcome.refused(
-                    ErrorCode.UNKNOWN_SERVER_ERROR, ProducerIdBlockZnode.PATH + " cannot be read, mend it first.");
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    ProducerIdBlockZnode.PATH
+                            + " cannot be parsed. No producer ids are allocated until it is repaired.");
         }
         return now.producerIdFloor() <= Long.MAX_VALUE - BLOCK_SIZE + 1
                 ? Outcome.OK
                 : Outcome.refused(
                         ErrorCode.UNKNOWN_SERVER_ERROR,
-                        "All producer ids below " + now.producerIdFloor() + " are used up.");
+                        "All producer ids below " + now.producerIdFloor() + " are exhausted.");
     }
 
     /**
-     * The znode was read: it may be another's write, mended, or gone. What this term wrote itself may not be read yet; where
+     * The znode was read: another client may have written, repaired or deleted it. What this term wrote itself may not be read yet; where
      * that is its first, the znode seems gone until it is read again.
      */
     Decision observed(ClusterImage now, Event.ProducerIdsObserved event) {

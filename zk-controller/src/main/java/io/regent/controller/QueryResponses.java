@@ -23,13 +23,13 @@ final class QueryResponses {
         this.term = term;
     }
 
-    Decision logEnds(ClusterImage now, Event.LogEndsAnswered event) {
+    Decision logEnds(ClusterImage now, Event.LogEndsReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         event.ends()
                 .forEach((partition, end) -> now.comparisons()
                         .of(partition)
-                        .flatMap(comparison -> answered(comparison, event, end, builder))
+                        .flatMap(comparison -> responded(comparison, event, end, builder))
                         .ifPresent(comparison -> {
                             builder.continueComparison(partition, comparison);
                             decider.decide(partition);
@@ -38,12 +38,12 @@ final class QueryResponses {
     }
 
     /** Empty if the response is to an earlier query. */
-    private static Optional<LogComparison> answered(
-            LogComparison comparison, Event.LogEndsAnswered event, LogEnd end, DecisionBuilder builder) {
+    private static Optional<LogComparison> responded(
+            LogComparison comparison, Event.LogEndsReceived event, LogEnd end, DecisionBuilder builder) {
         return comparison
                 .probe(event.brokerId())
-                .filter(probe -> probe.brokerEpoch() == event.brokerEpoch() && probe.askedTick() == event.number())
-                .map(probe -> comparison.with(event.brokerId(), probe.answered(end, builder.tick())));
+                .filter(probe -> probe.brokerEpoch() == event.brokerEpoch() && probe.queryTick() == event.number())
+                .map(probe -> comparison.with(event.brokerId(), probe.responded(end, builder.tick())));
     }
 
     Decision timedOut(ClusterImage now, Event.ComparisonsTimedOut event) {
@@ -54,7 +54,7 @@ final class QueryResponses {
     }
 
     /** Stores the broker's settings. The response also shows that the broker is alive as the leader of its partitions. */
-    Decision settings(ClusterImage now, Event.SettingsAnswered event) {
+    Decision settings(ClusterImage now, Event.SettingsReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         if (!now.isLive(event.brokerId(), event.brokerEpoch())) {
             return builder.build();

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * Reassignments (KIP-455): started, replaced and cancelled by clients or by {@code /admin/reassign_partitions}. Pure.
  *
  * <p>All there is to know of one stands in the topic's znode: its replicas are the target, followed by those that will be
- * removed. It ends when all of the target is in the ISR, which {@link PartitionStateDecider} sees to; so a new term goes on
+ * removed. It ends when all of the target is in the ISR, which {@link PartitionStateDecider} sees to; so a new term continues
  * where the last one was.
  */
 final class Reassignments {
@@ -76,22 +76,22 @@ final class Reassignments {
             return new DecisionBuilder(now, term).build();
         }
         ClusterImage asZooKeeperHolds =
-                now.edit().setReassignmentOrders(event.orders()).image();
+                now.edit().setRequestedReassignments(event.orders()).image();
         DecisionBuilder builder = new DecisionBuilder(asZooKeeperHolds, term);
-        startOrdered(builder, new PartitionStateDecider(builder, settings), asZooKeeperHolds);
+        startRequested(builder, new PartitionStateDecider(builder, settings), asZooKeeperHolds);
         return builder.build();
     }
 
     /** Starts what the znode wants and does not run yet; what cannot be started is logged, and dropped as the step ends. */
-    static void startOrdered(DecisionBuilder builder, PartitionStateDecider decider, ClusterImage image) {
+    static void startRequested(DecisionBuilder builder, PartitionStateDecider decider, ClusterImage image) {
         Step step = new Step(decider, image);
         WarningList warnings = new WarningList();
-        image.reassignmentOrders()
+        image.requestedReassignments()
                 .ifPresent(orders -> orders.forEach((partition, target) -> {
                     Outcome outcome = step.alter(partition, Optional.of(target));
                     if (!outcome.isOk()) {
-                        warnings.add("the reassignment of " + partition + " to " + target + ", which "
-                                + ReassignPartitionsZnode.PATH + " ordered, is dropped: " + outcome.message());
+                        warnings.add("ignoring the reassignment of " + partition + " to " + target + " requested in "
+                                + ReassignPartitionsZnode.PATH + ": " + outcome.message());
                     }
                 }));
         warnings.addTo(builder);

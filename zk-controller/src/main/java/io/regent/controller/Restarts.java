@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
-/** The live brokers that have registered anew, without the partition states showing that yet. Pure; used for one step. */
+/** The live brokers that have re-registered, which the partition states do not reflect yet. Pure; used for one step. */
 final class Restarts {
 
     static final Restarts NONE = new Restarts(List.of(), KnownBrokers.NONE, (broker, partition) -> false);

@@ -35,7 +35,7 @@ final class Takeover {
         restarts.handle(builder, builder.image());
         builder.queryUnknownSettings(loaded.brokers().values());
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings, restarts);
-        Reassignments.startOrdered(builder, decider, loaded);
+        Reassignments.startRequested(builder, decider, loaded);
         ClusterImage begun = builder.image();
         for (String name : begun.topicNames()) {
             begun.topic(name).ifPresent(topic -> decide(builder, decider, begun, topic));

@@ -1,7 +1,7 @@
 package io.regent.controller;
 
 /**
- * One controller's time in power, from its election until it resigns or is deposed.
+ * The time in which one node is the active controller, from its election until it resigns or is replaced.
  *
  * @param controllerId the active controller's id
  * @param epoch the controller epoch that the election wrote into {@code /controller_epoch}

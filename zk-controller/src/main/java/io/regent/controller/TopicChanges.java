@@ -18,7 +18,7 @@ import java.util.Optional;
  * people delete them by hand. Pure.
  *
  * <p>Most of what is observed was written by this term, which may have decided more since. The image is never behind the
- * term's own writes. So a znode with the same topic id was written by somebody else only if its version is higher than the
+ * term's own writes. So a znode with the same topic id was written by another client only if its version is higher than the
  * image's. That a topic is gone, or has another id, counts only if the topic of the reading before is the one in the image. An
  * unknown topic whose name is still being deleted may be the deleted one, unless its id differs; the store sends it again
  * after the deletion.
@@ -39,7 +39,8 @@ final class TopicChanges {
         ImageEditor asZooKeeperHolds = now.edit();
         event.topics().forEach(seen -> learn(asZooKeeperHolds, now, seen));
         DecisionBuilder builder = new DecisionBuilder(asZooKeeperHolds.image(), term);
-        // The order to delete a topic does not hold for a new topic of its name, and a marker does not say for which it
+        // A request to delete a topic does not apply to a new topic of that name, and a marker does not say for which
+        // it
         // was
         // made.
         event.topics().stream()
@@ -48,8 +49,8 @@ final class TopicChanges {
                 .forEach(seen -> {
                     builder.edit().removeDeletion(seen.name());
                     builder.warn("topic " + seen.name()
-                            + ": somebody else has created it again while the former one was being"
-                            + " deleted; the new one stays, and any order to delete it must be given again");
+                            + " was re-created by another ZooKeeper client during its deletion; the new topic is kept."
+                            + " To delete it too, request the deletion again");
                 });
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         event.topics().forEach(seen -> decide(builder, decider, now, seen));
@@ -62,7 +63,7 @@ final class TopicChanges {
         NONE,
         /** There is a topic that the image does not have; also where its znode is invalid, so that it can be deleted. */
         CREATED,
-        /** The topic's znode was written by somebody else. */
+        /** The topic's znode was written by another client. */
         REWRITTEN,
         /** The topic is gone. */
         GONE,
@@ -129,7 +130,8 @@ final class TopicChanges {
                 decideAll(builder, decider, now, merged);
             }
             case GONE -> {
-                builder.warn("topic " + seen.name() + ": somebody else removed its znode; it is forgotten");
+                builder.warn("topic " + seen.name()
+                        + ": another ZooKeeper client deleted its znode; the controller drops the topic");
                 // What is left to do for its deletion is to remove the marker.
                 builder.edit().removeClaims(seen.name()).removeDeletion(seen.name());
             }
@@ -148,7 +150,7 @@ final class TopicChanges {
     }
 
     /**
-     * What the topic is after somebody else wrote its znode: partitions are added; those that it has stay where they are,
+     * What the topic is after another client wrote its znode: partitions are added; those that it has stay where they are,
      * as in Kafka, and it keeps its id. Nothing is added while it is being deleted.
      */
     private static TopicImage merged(TopicImage known, ObservedTopic seen, boolean isBeingDeleted) {

@@ -31,7 +31,7 @@ final class TopicCreation {
     private final Term term;
     private final OptionalInt unregistered;
 
-    /** @param unregistered the active controller where it is no broker: it stores nothing */
+    /** @param unregistered the active controller if it is a controller-only node: it stores nothing */
     TopicCreation(ControllerSettings settings, Term term, OptionalInt unregistered) {
         this.settings = settings;
         this.term = term;
@@ -165,7 +165,7 @@ final class TopicCreation {
                 && topic.assignments().values().stream().anyMatch(list -> list.contains(unregistered.getAsInt()))) {
             return Plan.refused(
                     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-                    "Node " + unregistered.getAsInt() + " is a controller that stores nothing.");
+                    "Node " + unregistered.getAsInt() + " is a controller-only node and cannot host replicas.");
         }
         int replicationFactor = topic.assignments().get(0).size();
         return ReplicaLists.faultOfNewTopic(topic.assignments().values(), replicationFactor, now)

@@ -92,7 +92,7 @@ final class TopicDeletions {
     }
 
     /**
-     * The topic and its marker are deleted, but a marker is seen: the reading is old, or somebody has made another. It is
+     * The topic and its marker are deleted, but a marker is seen: the read is stale, or a client has created another. It is
      * deleted again, if it is there, as the deletion would stay in the image otherwise.
      */
     private static void sweep(DecisionBuilder builder, String name) {
@@ -117,7 +117,7 @@ final class TopicDeletions {
     }
 
     /** A broker confirmed that replicas are gone. */
-    static void confirmed(DecisionBuilder builder, ClusterImage now, Event.StopReplicaAnswered event) {
+    static void confirmed(DecisionBuilder builder, ClusterImage now, Event.StopReplicaResponseReceived event) {
         for (String name : event.deleted().topics()) {
             TopicDeletion deletion = now.deletions().get(name);
             Optional<TopicImage> topic = now.topic(name);
@@ -134,7 +134,7 @@ final class TopicDeletions {
         }
     }
 
-    /** For a new term: deletions go on, and markers without a topic are removed. */
+    /** For a new term: deletions continue, and markers without a topic are removed. */
     static void settleLoaded(DecisionBuilder builder, ClusterImage loaded, ControllerSettings settings) {
         WarningList warnings = new WarningList();
         loaded.deletions().forEach((name, deletion) -> {
@@ -150,8 +150,8 @@ final class TopicDeletions {
 
     private static void drop(DecisionBuilder builder, String name, Optional<TopicImage> topic, WarningList warnings) {
         builder.edit().removeDeletion(name);
-        warnings.add("the deletion of topic " + name + ", which " + DeleteTopicsZnode.path(name)
-                + " ordered, is dropped: " + (topic.isPresent() ? DISABLED : "there is no such topic"));
+        warnings.add("ignoring the deletion of topic " + name + " requested in " + DeleteTopicsZnode.path(name) + ": "
+                + (topic.isPresent() ? DISABLED : "The topic does not exist."));
     }
 
     private static void begin(DecisionBuilder builder, TopicImage topic) {

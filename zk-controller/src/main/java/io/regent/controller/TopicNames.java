@@ -31,7 +31,7 @@ final class TopicNames {
         }
         if (!LEGAL.matcher(name).matches()) {
             return Optional.of("Topic name is invalid: '" + printable(name)
-                    + "' contains other characters than ASCII alphanumerics, '.', '_' and '-'.");
+                    + "' contains characters other than ASCII alphanumerics, '.', '_' and '-'.");
         }
         return Optional.empty();
     }

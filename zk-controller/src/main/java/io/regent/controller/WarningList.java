@@ -20,7 +20,7 @@ final class WarningList {
     void addTo(DecisionBuilder builder) {
         named.forEach(builder::warn);
         if (count > MAX_NAMED) {
-            builder.warn("the same applies to " + (count - MAX_NAMED) + " more");
+            builder.warn((count - MAX_NAMED) + " similar warnings are omitted");
         }
     }
 }

@@ -105,7 +105,7 @@ class ControllerPropertyTest {
                             .isFalse();
                 }
             });
-            assertThat(world.image.reassignmentOrders()).isEmpty();
+            assertThat(world.image.requestedReassignments()).isEmpty();
         });
     }
 
@@ -229,9 +229,9 @@ class ControllerPropertyTest {
             step(
                     switch (query) {
                         case BrokerQuery.Settings(int id, long epoch) ->
-                            new Event.SettingsAnswered(id, epoch, 1 + random % 3);
+                            new Event.SettingsReceived(id, epoch, 1 + random % 3);
                         case BrokerQuery.LogEnds(int id, long epoch, long number, var leaderEpochs) ->
-                            new Event.LogEndsAnswered(
+                            new Event.LogEndsReceived(
                                     id,
                                     epoch,
                                     number,
@@ -280,7 +280,7 @@ class ControllerPropertyTest {
             int id = 1 + what.other() % BROKERS;
             image.broker(id)
                     .ifPresent(broker ->
-                            step(new Event.StopReplicaAnswered(id, broker.epoch(), PartitionSet.ofAll(image))));
+                            step(new Event.StopReplicaResponseReceived(id, broker.epoch(), PartitionSet.ofAll(image))));
             step(new Event.DeletionsObserved(zooKeeper.markers()));
         }
 
@@ -358,7 +358,7 @@ class ControllerPropertyTest {
                 }
             });
             image.broker(id)
-                    .ifPresent(broker -> step(new Event.LeaderAndIsrAnswered(
+                    .ifPresent(broker -> step(new Event.LeaderAndIsrResponseReceived(
                             id, broker.epoch(), all.minus(PartitionSet.of(failed)), PartitionSet.of(failed))));
         }
 

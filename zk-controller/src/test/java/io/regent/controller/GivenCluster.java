@@ -152,7 +152,7 @@ final class GivenCluster {
         topics.forEach((name, config) -> images.add(topic(name, config)));
         return ClusterImage.of(brokers, images, deletions)
                 .edit()
-                .setReassignmentOrders(orders)
+                .setRequestedReassignments(orders)
                 .setProducerIds(producerIds)
                 .setFeatures(features)
                 .setBrokerConfig(brokerConfig)

@@ -5,13 +5,13 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import org.apache.kafka.common.utils.ExponentialBackoff;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.regent.testing.PackageOrder;
+import org.apache.kafka.common.utils.ExponentialBackoff;
 
 /**
  * Dependencies inside this module have one direction: ZooKeeper, broker channels and failure detector depend on the loop, and
@@ -64,7 +64,9 @@ class LayersTest {
             .that()
             .resideInAnyPackage(PORT, LOOP)
             .should()
-            .dependOnClassesThat(resideInAnyPackage("org.apache.zookeeper..", "org.apache.curator..", "io.netty..", "org.apache.kafka.common..").and(not(equivalentTo(ExponentialBackoff.class))));
+            .dependOnClassesThat(resideInAnyPackage(
+                            "org.apache.zookeeper..", "org.apache.curator..", "io.netty..", "org.apache.kafka.common..")
+                    .and(not(equivalentTo(ExponentialBackoff.class))));
 
     @ArchTest
     static final ArchRule ONLY_CONTROLLER_NODE_HAS_THREADS_IN_THE_LOOP = noClasses()

@@ -219,7 +219,8 @@ final class ModelZooKeeper {
             Node node = nodes.get(ReassignPartitionsZnode.PATH);
             return node == null
                     ? RequestedReassignments.NONE
-                    : RequestedReassignments.read(ReassignPartitionsZnode.decode(node.data()), ordersCzxid, node.version());
+                    : RequestedReassignments.read(
+                            ReassignPartitionsZnode.decode(node.data()), ordersCzxid, node.version());
         } catch (BadZnodeException e) {
             throw new AssertionError(e);
         }
@@ -290,7 +291,7 @@ final class ModelZooKeeper {
         for (String name : loaded.topicNames()) {
             assertThat(stored(image.topic(name))).as("topic %s as loaded", name).isEqualTo(loaded.topic(name));
         }
-        assertThat(image.reassignmentOrders()).as("orders as loaded").isEqualTo(loaded.reassignmentOrders());
+        assertThat(image.requestedReassignments()).as("orders as loaded").isEqualTo(loaded.requestedReassignments());
         assertThat(image.producerIds()).as("producer ids as loaded").isEqualTo(loaded.producerIds());
         assertThat(image.features()).as("features as loaded").isEqualTo(loaded.features());
         assertThat(image.knownBrokers()).as("known brokers as loaded").isEqualTo(loaded.knownBrokers());
@@ -345,7 +346,7 @@ final class ModelZooKeeper {
             }
             return ClusterImage.of(brokers, topics, markers())
                     .edit()
-                    .setReassignmentOrders(orders())
+                    .setRequestedReassignments(orders())
                     .setProducerIds(copy(ProducerIdBlockZnode.PATH, ProducerIdBlockZnode::decode))
                     .setFeatures(copy(FeatureZnode.PATH, FeatureZnode::decode))
                     .image();

@@ -174,13 +174,13 @@ final class Scenario {
                                 .map(Reason::name)
                                 .collect(Collectors.toSet()))
                         .contains(words.second());
-            case "orders" -> assertThat(image.reassignmentOrders()).contains(words.targets());
+            case "orders" -> assertThat(image.requestedReassignments()).contains(words.targets());
             case "warning" ->
                 assertThat(decision.followUps().warnings())
                         .anySatisfy(warning -> assertThat(warning).contains(words.rest()));
             case "no-warning" -> assertThat(decision.followUps().warnings()).isEmpty();
             case "features" -> assertThat(image.features()).isEqualTo(GivenCluster.features(words));
-            case "no-orders" -> assertThat(image.reassignmentOrders()).isEmpty();
+            case "no-orders" -> assertThat(image.requestedReassignments()).isEmpty();
             case "id" ->
                 assertThat(image.topic(words.second()).orElseThrow().id())
                         .isEqualTo(GivenCluster.topicId(
@@ -256,7 +256,7 @@ final class Scenario {
             case "takeover" -> takeover(words);
             case "log-ends" -> logEnds(words);
             case "settings" ->
-                new Event.SettingsAnswered(
+                new Event.SettingsReceived(
                         Integer.parseInt(words.second()), words.number("epoch", -1), words.number("minIsr", 1));
             case "timeout" -> outstanding.timeout();
             case "znode", "seen" -> new Event.TopicsObserved(List.of(observedTopic(words.second(), words)));
@@ -287,12 +287,12 @@ final class Scenario {
             case "features" -> new Event.FeaturesObserved(GivenCluster.features(words));
             case "rebalance" -> new Event.RebalanceDue();
             case "stopped" ->
-                new Event.StopReplicaAnswered(
+                new Event.StopReplicaResponseReceived(
                         Integer.parseInt(words.second()),
                         words.number("epoch", -1),
                         Words.partitions(words.rest().subList(1, words.rest().size())));
             case "logdirs" ->
-                new Event.LeaderAndIsrAnswered(
+                new Event.LeaderAndIsrResponseReceived(
                         Integer.parseInt(words.second()),
                         words.number("epoch", -1),
                         partitionsOf(words, "well"),
@@ -316,7 +316,7 @@ final class Scenario {
             String[] parts = end.split(":", 2);
             ends.put(Words.partition(partition), new LogEnd(Integer.parseInt(parts[0]), Long.parseLong(parts[1])));
         });
-        return new Event.LogEndsAnswered(brokerId, query.brokerEpoch(), query.number(), ends);
+        return new Event.LogEndsReceived(brokerId, query.brokerEpoch(), query.number(), ends);
     }
 
     private SortedMap<String, TopicId> idsForTopicsWithoutOne() {

@@ -24,11 +24,11 @@ record KnownController(ControllerNode node, ClusterZnodes znodes) implements Bro
 
     @Override
     public List<PastTerm> terms() {
-        return node.terms();
+        return node.history().terms();
     }
 
     @Override
     public List<NoticedDeath> deaths() {
-        return node.deaths();
+        return node.history().deaths();
     }
 }

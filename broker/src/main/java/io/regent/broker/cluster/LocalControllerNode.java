@@ -19,7 +19,7 @@ import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NodeSettings;
 import io.regent.controller.port.PeerWatch;
-import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
@@ -110,8 +110,9 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
         ZkStore store = new ZkStore(cluster.session(), self.id(), nodeRegistration::isRegistered);
         store.prepare();
-        BrokerChannels channels = new BrokerChannels(link, HostResolver.SYSTEM);
-        Optional<SocketPeerWatch> peers = peerWatch(config, self);
+        Connector connector = new Connector(link.listenerName());
+        BrokerChannels channels = new BrokerChannels(link, connector);
+        Optional<SocketPeerWatch> peers = peerWatch(config, self, connector);
         ControllerNode node = new ControllerNode(
                 settings, store, channels, peers.<PeerWatch>map(each -> each).orElse(PeerWatch.NONE));
         Consumer<Runnable> networkThreads = task -> {
@@ -156,11 +157,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         return config.controllerPreferred() ? Candidacy.PREFERRED : Candidacy.ORDINARY;
     }
 
-    private static Optional<SocketPeerWatch> peerWatch(BrokerConfig config, Node self) {
+    private static Optional<SocketPeerWatch> peerWatch(BrokerConfig config, Node self, Connector connector) {
         return config.failureDetectionByConnection()
                 ? Optional.of(new SocketPeerWatch(
                         self.id(),
-                        config.interBrokerListenerName().value(),
+                        connector,
                         new HeartbeatTimeouts(config.heartbeatTimeoutMs(), config.silenceTimeoutMs())))
                 : Optional.empty();
     }

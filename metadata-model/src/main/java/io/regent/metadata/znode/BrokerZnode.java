@@ -43,7 +43,7 @@ public final class BrokerZnode {
     /**
      * The broker id in the name of a child of {@link #PARENT}.
      *
-     * @throws BadZnodeException when the child's name is no broker id
+     * @throws BadZnodeException when the child's name is not a broker id
      */
     public static int brokerId(String child) throws BadZnodeException {
         try {
@@ -52,9 +52,9 @@ public final class BrokerZnode {
                 return id;
             }
         } catch (NumberFormatException e) {
-            throw new BadZnodeException(PARENT + "/" + child, "its name is no broker id");
+            throw new BadZnodeException(PARENT + "/" + child, "its name is not a broker id");
         }
-        throw new BadZnodeException(PARENT + "/" + child, "its name is no broker id");
+        throw new BadZnodeException(PARENT + "/" + child, "its name is not a broker id");
     }
 
     /** As Kafka writes it: the top-level host and port are those of the first PLAINTEXT endpoint, for old clients. */
@@ -174,7 +174,7 @@ public final class BrokerZnode {
                     }
                 }
                 if (max < min) {
-                    throw named.bad("has a version range from " + min + " to " + max);
+                    throw named.bad("has an invalid version range from " + min + " to " + max);
                 }
                 features.put(named.name(), new FeatureRange(min, max));
             }
@@ -188,12 +188,12 @@ public final class BrokerZnode {
         private List<Endpoint> parsedEndpoints() throws BadZnodeException {
             if (version == 1) {
                 if (host == null || port == NO_PORT) {
-                    throw new BadZnodeException(path, "it has no 'host' or no 'port'");
+                    throw new BadZnodeException(path, "'host' or 'port' is missing");
                 }
                 return List.of(new Endpoint(PLAINTEXT, PLAINTEXT, host, checkedPort(port)));
             }
             if (endpoints == null || endpoints.isEmpty()) {
-                throw new BadZnodeException(path, "it has no 'endpoints'");
+                throw new BadZnodeException(path, "'endpoints' is missing");
             }
             Endpoint[] parsed = new Endpoint[endpoints.size()];
             for (int i = 0; i < parsed.length; i++) {
@@ -235,7 +235,7 @@ public final class BrokerZnode {
 
         private int checkedPort(int value) throws BadZnodeException {
             if (value < 0 || value > MAX_PORT) {
-                throw new BadZnodeException(path, "port " + value + " is not from 0 to " + MAX_PORT);
+                throw new BadZnodeException(path, "port " + value + " is not between 0 and " + MAX_PORT);
             }
             return value;
         }

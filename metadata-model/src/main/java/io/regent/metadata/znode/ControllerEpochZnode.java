@@ -21,8 +21,8 @@ public final class ControllerEpochZnode {
                 return epoch;
             }
         } catch (NumberFormatException e) {
-            throw new BadZnodeException(PATH, "'" + text + "' is no controller epoch");
+            throw new BadZnodeException(PATH, "'" + text + "' is not a valid controller epoch");
         }
-        throw new BadZnodeException(PATH, "'" + text + "' is no controller epoch");
+        throw new BadZnodeException(PATH, "'" + text + "' is not a valid controller epoch");
     }
 }

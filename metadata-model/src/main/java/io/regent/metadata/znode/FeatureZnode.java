@@ -77,7 +77,7 @@ public final class FeatureZnode {
                 }
             }
             if (max < min) {
-                throw features.bad("has levels from " + min + " to " + max);
+                throw features.bad("has an invalid range of levels from " + min + " to " + max);
             }
             levels.put(features.name(), new Levels(min, max));
         }

@@ -28,7 +28,7 @@ final class Fields {
         this.path = path;
         this.json = json;
         if (json.currentToken() != JsonToken.START_OBJECT) {
-            throw new BadZnodeException(path, "it is no JSON object");
+            throw new BadZnodeException(path, "it is not a JSON object");
         }
     }
 
@@ -69,13 +69,13 @@ final class Fields {
 
     long number(long lowest, long highest) throws IOException, BadZnodeException {
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT) {
-            throw bad("is no integer");
+            throw bad("is not an integer");
         }
         // Larger numbers have another type; getLongValue would fail on them with a message of Jackson's.
         if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                 || json.getLongValue() < lowest
                 || json.getLongValue() > highest) {
-            throw bad("is " + json.getText() + ", which is not from " + lowest + " to " + highest);
+            throw bad("is " + json.getText() + ", which is not between " + lowest + " and " + highest);
         }
         return json.getLongValue();
     }
@@ -89,13 +89,13 @@ final class Fields {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw bad("is '" + text + "', which is no integer");
+            throw bad("is '" + text + "', which is not an integer");
         }
     }
 
     String text() throws IOException, BadZnodeException {
         if (json.currentToken() != JsonToken.VALUE_STRING) {
-            throw bad("is no string");
+            throw bad("is not a string");
         }
         return json.getText();
     }
@@ -106,7 +106,7 @@ final class Fields {
 
     <T> List<T> list(Element<T> element) throws IOException, BadZnodeException {
         if (json.currentToken() != JsonToken.START_ARRAY) {
-            throw bad("is no array");
+            throw bad("is not an array");
         }
         List<T> list = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -131,7 +131,7 @@ final class Fields {
 
     private Replicas brokerIds(int least) throws IOException, BadZnodeException {
         if (json.currentToken() != JsonToken.START_ARRAY) {
-            throw bad("is no array of broker ids");
+            throw bad("is not an array of broker ids");
         }
         int[] ids = new int[4];
         int count = 0;
@@ -147,7 +147,7 @@ final class Fields {
     /** Starts reading the object that is this field's value. */
     Fields object() throws BadZnodeException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
-            throw bad("is no JSON object");
+            throw bad("is not a JSON object");
         }
         return new Fields(path, json);
     }
@@ -205,7 +205,7 @@ final class Fields {
 
     /** The error for a missing field. */
     BadZnodeException missing(String field) {
-        return new BadZnodeException(path, "it has no '" + field + "'");
+        return new BadZnodeException(path, "'" + field + "' is missing");
     }
 
     static void write(JsonGenerator json, String name, Replicas replicas) throws IOException {

@@ -43,7 +43,7 @@ final class Json {
             fields.to(json);
             json.writeEndObject();
         } catch (IOException e) {
-            throw new UncheckedIOException("writing into memory failed", e);
+            throw new UncheckedIOException("failed to write JSON to a memory buffer", e);
         }
         return bytes.toByteArray();
     }
@@ -61,13 +61,13 @@ final class Json {
             json.nextToken();
             T value = reading.from(json);
             if (json.nextToken() != null) {
-                throw new BadZnodeException(path, "something follows the JSON value");
+                throw new BadZnodeException(path, "there is trailing data after the JSON value");
             }
             return value;
         } catch (JsonProcessingException e) {
-            throw new BadZnodeException(path, "it is no JSON: " + e.getOriginalMessage());
+            throw new BadZnodeException(path, "it is not valid JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
-            throw new BadZnodeException(path, "it is no UTF-8: " + e.getMessage());
+            throw new BadZnodeException(path, "it is not valid UTF-8: " + e.getMessage());
         }
     }
 
@@ -86,7 +86,7 @@ final class Json {
                     .decode(ByteBuffer.wrap(data))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new BadZnodeException(path, "it is no UTF-8");
+            throw new BadZnodeException(path, "it is not valid UTF-8");
         }
     }
 }

@@ -97,7 +97,7 @@ public final class LeaderClaimsZnode {
         try {
             return TopicId.parse(fields.text());
         } catch (IllegalArgumentException e) {
-            throw fields.bad("is no topic id");
+            throw fields.bad("is not a topic id");
         }
     }
 

@@ -45,7 +45,7 @@ public final class ProducerIdBlockZnode {
             throw fields.missing("broker");
         }
         if (first < 0 || last < first) {
-            throw new BadZnodeException(PATH, "it has a block from " + first + " to " + last);
+            throw new BadZnodeException(PATH, "it has an invalid block from " + first + " to " + last);
         }
         return new ProducerIdBlock(brokerId, first, last);
     }

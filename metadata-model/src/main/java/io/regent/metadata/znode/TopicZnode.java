@@ -211,7 +211,7 @@ public final class TopicZnode {
         try {
             return TopicId.parse(text);
         } catch (IllegalArgumentException e) {
-            throw fields.bad("is '" + text + "', which is no topic id");
+            throw fields.bad("is '" + text + "', which is not a topic id");
         }
     }
 
@@ -231,8 +231,8 @@ public final class TopicZnode {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw partitions.bad("is no partition number");
+            throw partitions.bad("is not a partition number");
         }
-        throw partitions.bad("is no partition number from 0 to " + (MAX_PARTITIONS - 1));
+        throw partitions.bad("is not a partition number between 0 and " + (MAX_PARTITIONS - 1));
     }
 }

@@ -28,15 +28,15 @@ import java.util.TreeSet;
  * <ul>
  *   <li>A leader, a leader epoch or a replica set changed: LeaderAndIsr to the live replicas, UpdateMetadata to all.
  *   <li>A replica was removed by a reassignment: StopReplica to it, which deletes its log; again where its broker starts
- *       before it has obeyed.
+ *       before it has applied them.
  *   <li>A leader wrote a state itself: UpdateMetadata to all.
  *   <li>A broker has lost a log directory: LeaderAndIsr of all it holds, whose response names what is gone.
- *   <li>Only the ISR changed: UpdateMetadata to all; the leader learns it from the answer to its AlterPartition.
+ *   <li>Only the ISR changed: UpdateMetadata to all; the leader learns it from the response to its AlterPartition.
  *   <li>A broker started: all its metadata and replicas at once, at the end. A broker came, went or moved: the live brokers, to all.
  *   <li>A term began: the new controller, to all; what changed, as it becomes durable; then everything else, to all.
- *   <li>A broker shuts down: it goes on as a follower of what it led, and stops what it followed.
+ *   <li>A broker shuts down: it continues as a follower of what it led, and stops what it followed.
  *   <li>A suspected broker is sent the same as a live one: it may be alive, and must learn that it no longer leads.
- *   <li>A controller that is no broker gets UpdateMetadata like any broker, and nothing else.
+ *   <li>A controller-only node gets UpdateMetadata like any broker, and nothing else.
  *   <li>A topic is to be deleted: UpdateMetadata to all, StopReplica to the live replicas.
  * </ul>
  */
@@ -65,7 +65,7 @@ public final class BrokerNotifications {
 
     private final SortedMap<Integer, PartitionSet.Builder> announcedReplicas = new TreeMap<>();
 
-    /** @param unregistered the active controller where it is no broker: it holds no replicas, but gets metadata */
+    /** @param unregistered the active controller if it is a controller-only node: it holds no replicas, but gets metadata */
     BrokerNotifications(Decision decision, OptionalInt unregistered) {
         this.delta = decision.delta();
         this.before = delta.before();

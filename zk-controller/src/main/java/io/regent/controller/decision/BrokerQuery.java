@@ -14,9 +14,9 @@ public sealed interface BrokerQuery {
     long brokerEpoch();
 
     /**
-     * Where the broker's logs of these partitions end. Answered by {@link Event.LogEndsAnswered}, at once or in parts.
+     * Where the broker's logs of these partitions end. The response is {@link Event.LogEndsReceived}, at once or in parts.
      *
-     * @param number tells the answers to this query from those to earlier ones
+     * @param number distinguishes the responses to this query from those to earlier ones
      * @param leaderEpochs the current leader epoch of each partition; no log has a higher one
      */
     record LogEnds(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, Integer> leaderEpochs)
@@ -26,6 +26,6 @@ public sealed interface BrokerQuery {
         }
     }
 
-    /** The broker's static settings, which ZooKeeper lacks. Answered by {@link Event.SettingsAnswered}. */
+    /** The broker's static settings, which ZooKeeper lacks. The response is {@link Event.SettingsReceived}. */
     record Settings(int brokerId, long brokerEpoch) implements BrokerQuery {}
 }

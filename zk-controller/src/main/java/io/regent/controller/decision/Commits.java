@@ -20,13 +20,14 @@ import java.util.stream.Stream;
 
 /**
  * Divides a decision into commits: small enough for ZooKeeper, each with what may be announced once it is durable, in an
- * order in which a crash between any two leaves nothing that the next term cannot go on from. Each commit is made when it
+ * order in which a crash between any two leaves nothing that the next term cannot continue from. Each commit is made when it
  * is taken, so that the first is on its way to ZooKeeper before the last exists. Pure in what it makes; used for one
  * decision, by one thread.
  *
  * <p>The active controller and the live brokers are announced first, as this needs no write. Then topics, each before its partitions; and
  * of the partitions of all of them first those that get another leader, as no client can write to these until then. Topics
- * that are gone are deleted after those and the reassignment orders; then come the known brokers, the cluster-wide znodes, and the orders and notifications
+ * that are gone are deleted after those and the requested reassignments; then come the known brokers, the cluster-wide znodes,
+ * and the admin requests and notifications
  * that are done with. What else is sent to brokers comes last.
  */
 public final class Commits implements Iterator<Commit> {
@@ -37,7 +38,7 @@ public final class Commits implements Iterator<Commit> {
      */
     private static final int SHUTDOWN_PORTIONS = 8;
 
-    /** For fewer partitions a request costs more than what it orders. */
+    /** With fewer partitions, the overhead of a request exceeds the work that it carries. */
     private static final int SMALLEST_PORTION = 8;
 
     private final int portion;
@@ -63,7 +64,7 @@ public final class Commits implements Iterator<Commit> {
     private final PartitionSet.Builder partitions = PartitionSet.builder();
     private List<String> deletionsBegun = new ArrayList<>();
 
-    /** @param unregistered the active controller where it is no broker; it gets metadata like one */
+    /** @param unregistered the active controller if it is a controller-only node; it gets metadata like one */
     public Commits(Decision decision, OptionalInt unregistered) {
         this.delta = decision.delta();
         this.notifications = new BrokerNotifications(decision, unregistered);
@@ -79,15 +80,15 @@ public final class Commits implements Iterator<Commit> {
                         delta.topics().stream().<Runnable>map(name -> () -> addTopic(name)),
                         delta.topics().stream().<Runnable>map(name -> () -> addPartitions(name, false)),
                         Stream.<Runnable>of(this::close, this::addRemainingClaims, this::close),
-                        // An order is crossed out only when all that came of it is written.
-                        Stream.<Runnable>of(() -> add(ZnodeChanges.ofOrders(delta), notifications.none())),
+                        // A requested reassignment is removed only after all of its effects are written.
+                        Stream.<Runnable>of(() -> add(ZnodeChanges.ofRequests(delta), notifications.none())),
                         delta.topics().stream()
                                 .<Runnable>map(
                                         name -> () -> add(ZnodeChanges.deletes(name, delta), notifications.none())),
                         Stream.<Runnable>of(() -> add(new Commit(
                                 ZnodeChanges.ofRestarted(restarted, delta), notifications.none(), false, false, true))),
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofClusterWideState(delta), notifications.none())),
-                        // An order or notification goes only when all that came of it is written.
+                        // An admin request or notification is deleted only after all of its effects are written.
                         decision.followUps().znodesToDelete().stream()
                                 .<Runnable>map(znode -> () -> put(List.of(new Write.DeleteIfUnchanged(znode)))),
                         Stream.<Runnable>of(this::close, () -> add(List.of(), notifications.remaining())))

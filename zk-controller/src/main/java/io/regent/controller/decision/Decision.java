@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param delta the image before and after, and what was touched; the image before
  *     includes what the event itself brought from ZooKeeper
- * @param changes each partition whose state was decided anew, and why, in order
+ * @param changes each partition whose state changed, and why, in order
  * @param response to an {@link Event.Request}, sent when the delta is durable
  * @param beginsTerm whether this was the first step of a term, after which everything is sent to all brokers
  * @param followUps what follows besides

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /**
  * Checks the partition states that a step decided, before they are written to ZooKeeper or sent to brokers. Pure.
  *
- * <p>A state that the step left as it was is not checked: somebody else may have written it. The cost follows the number of
+ * <p>A state that the step left as it was is not checked: another client may have written it. The cost follows the number of
  * touched partitions.
  */
 public final class DecisionCheck {
@@ -40,7 +40,7 @@ public final class DecisionCheck {
         return violations.isEmpty() ? Collections.emptySortedMap() : violations;
     }
 
-    /** Whether it is not another topic of the same name, whose leader epochs begin anew. A topic may be given its first id. */
+    /** False for a new topic of the same name, whose leader epochs start over. A topic may be given its first id. */
     private static boolean isSame(TopicImage before, TopicImage after) {
         TopicId id = before.id();
         return !id.isPresent() || id.equals(after.id());
@@ -65,7 +65,7 @@ public final class DecisionCheck {
                                 before,
                                 topicBefore.orElseThrow().assignment(partition).replicas())
                         .isEmpty();
-        // An ISR that somebody else wrote and none of whose members is a replica stays until a replica may lead.
+        // An ISR that another client wrote and none of whose members is a replica stays until a replica may lead.
         return isInherited ? "" : violation;
     }
 

@@ -14,14 +14,14 @@ import java.util.TreeSet;
 /**
  * What follows from a step that the difference of its images does not show. Immutable.
  *
- * @param statesToAnnounce partitions whose state somebody else wrote: it is sent to all brokers, though nothing is written
+ * @param statesToAnnounce partitions whose state another client wrote: it is sent to all brokers, though nothing is written
  * @param brokersToQuery live brokers that are sent a LeaderAndIsr of all their replicas, as their response names those that are offline
  * @param queries to be sent when the decision is durable
  * @param timeoutTick present if a log comparison began to wait: after {@link ControllerSettings#recoveryTimeoutMs} the controller
  *     needs an {@link Event.ComparisonsTimedOut} with this tick
  * @param restarted the brokers whose new registration may be stored as known only after all states of the decision
- * @param znodesToDelete orders and notifications that are done: they are deleted when all else is written
- * @param warnings for the log, such as an order for a partition that does not exist
+ * @param znodesToDelete admin requests and notifications that are handled: they are deleted when all else is written
+ * @param warnings for the log, such as a request for a partition that does not exist
  */
 public record FollowUps(
         PartitionSet statesToAnnounce,

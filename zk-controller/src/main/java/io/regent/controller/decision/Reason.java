@@ -2,23 +2,23 @@ package io.regent.controller.decision;
 
 /** Why a partition's state changed, for the log and the timeline. */
 public enum Reason {
-    NEW_PARTITION("new partition: the first live replica leads"),
-    LEADER_GONE("the leader is gone: the first live replica in the ISR leads"),
-    LEADER_BACK("no leader before: the first live replica in the ISR leads"),
-    ELIGIBLE_REPLICA("no live replica in the ISR: one that left it below min.insync.replicas leads"),
-    LONGEST_LOG("the ISR restarted without a clean stop: the replica with the longest log leads"),
-    UNCLEAN("no live replica in the ISR: the one with the longest log leads, and records may be lost"),
-    NO_ELIGIBLE_REPLICA("no live replica may lead"),
-    FOLLOWER_GONE("a follower is gone: it leaves the ISR"),
-    FOLLOWER_RESTARTED(
-            "a follower restarted: the leader gets a new leader epoch, to drop a request to add it to the ISR"),
-    PREFERRED("the preferred replica leads again"),
-    CONTROLLED_SHUTDOWN("a broker shuts down: it leads no more and leaves the ISR"),
-    REASSIGNING("a reassignment goes on"),
-    REASSIGNED("the reassignment ends: removed replicas leave"),
+    NEW_PARTITION("new partition: elected the first live replica"),
+    LEADER_GONE("the leader is offline: elected the first live replica in the ISR"),
+    LEADER_BACK("the partition had no leader: elected the first live replica in the ISR"),
+    ELIGIBLE_REPLICA(
+            "no live replica in the ISR: elected one that left the ISR while it was below min.insync.replicas"),
+    LONGEST_LOG("the ISR restarted after an unclean shutdown: elected the replica with the longest log"),
+    UNCLEAN("unclean election: elected the live replica with the longest log; records may be lost"),
+    NO_ELIGIBLE_REPLICA("no live replica is eligible to lead"),
+    FOLLOWER_GONE("a follower is offline: removed it from the ISR"),
+    FOLLOWER_RESTARTED("a follower restarted: bumped the leader epoch to fence a pending request to add it to the ISR"),
+    PREFERRED("elected the preferred replica"),
+    CONTROLLED_SHUTDOWN("controlled shutdown: the broker gives up leadership and leaves the ISR"),
+    REASSIGNING("a reassignment is in progress"),
+    REASSIGNED("the reassignment is complete: dropped the removed replicas"),
     ISR_CHANGED("the leader changed the ISR"),
-    LEADER_BEHIND("the leader did not know the partition epoch: it gets a new leader epoch"),
-    ISR_MENDED("the ISR held brokers that are no replicas");
+    LEADER_BEHIND("the leader had a stale partition epoch: bumped the leader epoch"),
+    ISR_REPAIRED("removed brokers that are not replicas from the ISR");
 
     private final String text;
 

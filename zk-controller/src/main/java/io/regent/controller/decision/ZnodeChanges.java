@@ -114,7 +114,7 @@ public final class ZnodeChanges {
     }
 
     /** What {@code /admin/reassign_partitions} must hold; nothing when it holds that already. */
-    static List<Write> ofOrders(ClusterDelta delta) {
+    static List<Write> ofRequests(ClusterDelta delta) {
         RequestedReassignments before = delta.before().reassignmentZnode();
         RequestedReassignments after = delta.after().reassignmentZnode();
         if (after.equals(before)) {

@@ -17,7 +17,7 @@ enum ConnectFailure {
      * network problem of this machine looks the same.
      */
     RESET,
-    /** No answer: the host or the network may be at fault. */
+    /** No response: the host or the network may be at fault. */
     UNREACHABLE;
 
     /** Checks timeouts first: Netty's timeout exception is a subclass of the one that the JDK throws for a refusal. */

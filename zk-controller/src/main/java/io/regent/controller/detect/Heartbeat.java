@@ -1,33 +1,30 @@
 package io.regent.controller.detect;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.regent.controller.port.PeerWatch.ConnectionState;
 import io.regent.controller.transport.Connector;
 import io.regent.metadata.Endpoint;
 
 /**
  * Sends heartbeats to the process behind one registration of a peer, to detect that it hangs or is silent. They use one of the open
- * connections and, if that stays unanswered, a second one made for the purpose. At most one is in flight on each.
+ * connections and, if that gets no response, a second one made for the purpose. At most one is in flight on each.
  *
  * <p>Confined to its event loop.
  */
 final class Heartbeat {
 
     interface Listener {
-        /** The process accepts connections but answers nothing. */
+        /** The process accepts connections but does not respond. */
         void hangs(String evidence);
 
-        /** The peer answers nothing any more. */
+        /** The peer has stopped responding. */
         void silent();
 
-        /** A peer that was dead, hung or silent answers again. */
-        void answersAgain();
+        /** A peer that was dead, hung or silent responds again. */
+        void respondsAgain();
     }
 
     /** How often in a timeout a second connection is tried while it is refused. */
@@ -40,7 +37,7 @@ final class Heartbeat {
     private final Listener listener;
 
     private HeartbeatState state = HeartbeatState.atStart(SocketPeerWatch.nowMs());
-    /** Whether the peer was found dead or hung, and has not answered since. */
+    /** Whether the peer was found dead or hung, and has not responded since. */
     private boolean presumedDead;
 
     private boolean silent;
@@ -65,7 +62,7 @@ final class Heartbeat {
             return;
         }
         watched = made;
-        HeartbeatFrame.onResponse(made.pipeline(), () -> answered(made));
+        HeartbeatFrame.onResponse(made.pipeline(), () -> responded(made));
         if (presumedDead || silent || state.waitingMs().isPresent()) {
             state = state.waiting(SocketPeerWatch.nowMs());
             sendRequest(made);
@@ -78,7 +75,7 @@ final class Heartbeat {
         });
     }
 
-    /** The process was found dead by its sockets. It counts as alive when it answers on the next connection. */
+    /** The process was found dead by its sockets. It counts as alive when it responds on the next connection. */
     void presumeDead() {
         presumedDead = true;
         closeSecond();
@@ -121,16 +118,16 @@ final class Heartbeat {
             silent = true;
             listener.silent();
         }
-        accepts |= silent && state.acceptsInVain(nowMs, timeouts.silenceMs());
+        accepts |= silent && state.acceptsWithoutResponding(nowMs, timeouts.silenceMs());
         if (timeouts.hangMs() > 0 && state.hangs(nowMs, timeouts.hangMs())) {
             presumedDead = true;
             listener.hangs(endpoint.host() + ":" + endpoint.port()
-                    + " accepts connections, and heartbeats on two of them were not answered within "
+                    + " accepts connections, but did not respond to heartbeats on two of them within "
                     + timeouts.hangMs() + " ms");
         }
     }
 
-    /** Whether the peer is silent, or will be within a moment unless it answers. */
+    /** Whether the peer is silent, or will be within a moment unless it responds. */
     boolean isMissing(long nowMs) {
         return silent || (timeouts.silenceMs() > 0 && state.isMissing(nowMs, timeouts.silenceMs()));
     }
@@ -147,10 +144,10 @@ final class Heartbeat {
         if (silent || state.isOverdue(nowMs, timeouts.shortestMs())) {
             return ConnectionState.FAILED;
         }
-        return state.hasAnswered() ? ConnectionState.CONNECTED : ConnectionState.CONNECTING;
+        return state.hasResponded() ? ConnectionState.CONNECTED : ConnectionState.CONNECTING;
     }
 
-    /** This process itself was paused, so all answers get the whole time again. */
+    /** This process itself was paused, so all timeouts restart. */
     void resumed(long nowMs) {
         state = state.resumed(nowMs);
     }
@@ -164,7 +161,7 @@ final class Heartbeat {
         ChannelFuture connecting = connector.connect(loop, endpoint, timeoutMs, new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel made) {
-                HeartbeatFrame.onResponse(made.pipeline(), () -> answered(made));
+                HeartbeatFrame.onResponse(made.pipeline(), () -> responded(made));
             }
         });
         Channel made = connecting.channel();
@@ -183,12 +180,12 @@ final class Heartbeat {
         });
     }
 
-    private void answered(Channel by) {
+    private void responded(Channel by) {
         if (by != watched && by != second) {
             return;
         }
         boolean watchedIsBroken = by == second;
-        state = state.answered(SocketPeerWatch.nowMs());
+        state = state.responded(SocketPeerWatch.nowMs());
         closeSecond();
         if (watchedIsBroken && watched != null) {
             // The first connection is broken somewhere in between. PeerConnections replaces it at once.
@@ -198,7 +195,7 @@ final class Heartbeat {
             presumedDead = false;
             silent = false;
             accepts = false;
-            listener.answersAgain();
+            listener.respondsAgain();
         }
     }
 

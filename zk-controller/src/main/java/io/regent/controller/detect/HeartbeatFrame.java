@@ -12,7 +12,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * Encodes a heartbeat, which is an ApiVersions request in its oldest version, and detects responses to it. Any Kafka broker answers
+ * Encodes a heartbeat, which is an ApiVersions request in its oldest version, and detects responses to it. Any Kafka broker responds to
  * it without authentication. The content of the response is ignored.
  */
 final class HeartbeatFrame {

@@ -3,23 +3,23 @@ package io.regent.controller.detect;
 import java.util.OptionalLong;
 
 /**
- * What a peer's answers to heartbeats show: when the next one is due, and whether the peer hangs or is silent. Immutable and pure.
+ * What a peer's responses to heartbeats show: when the next one is due, and whether the peer hangs or is silent. Immutable and pure.
  *
- * <p>A heartbeat that stays unanswered is repeated on a second connection, as the first one may be broken in between. A process that
+ * <p>A heartbeat that gets no response is repeated on a second connection, as the first one may be broken in between. A process that
  * hangs has a living kernel, which accepts that connection. A silent peer may hang, but its host or network may have failed as well.
  *
- * @param hasAnswered whether the peer has ever answered. A process that is still starting has not
- * @param answeredMs when it answered last, or when it was first watched
- * @param waitingMs since when an answer is missing
- * @param acceptedMs since when an answer is missing on a second connection, which the peer's kernel has accepted
+ * @param hasResponded whether the peer has ever responded. A process that is still starting has not
+ * @param respondedMs when it last responded, or when it was first watched
+ * @param waitingMs since when a response is missing
+ * @param acceptedMs since when a response is missing on a second connection, which the peer's kernel has accepted
  */
-record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waitingMs, OptionalLong acceptedMs) {
+record HeartbeatState(boolean hasResponded, long respondedMs, OptionalLong waitingMs, OptionalLong acceptedMs) {
 
-    /** The next heartbeat follows an answer after this fraction of the timeout. */
+    /** The next heartbeat follows a response after this fraction of the timeout. */
     private static final int REST_DIVISOR = 4;
 
-    /** Each of the two heartbeats must be answered within this fraction of the timeout. */
-    private static final int ANSWER_DIVISOR = 2;
+    /** Each of the two heartbeats must get a response within this fraction of the timeout. */
+    private static final int RESPONSE_DIVISOR = 2;
 
     /** A peer that has never responded may be starting, and has this many timeouts until it is silent. */
     static final int TIMEOUTS_TO_START = 5;
@@ -28,7 +28,7 @@ record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waiting
         return new HeartbeatState(false, nowMs, OptionalLong.empty(), OptionalLong.empty());
     }
 
-    HeartbeatState answered(long nowMs) {
+    HeartbeatState responded(long nowMs) {
         return new HeartbeatState(true, nowMs, OptionalLong.empty(), OptionalLong.empty());
     }
 
@@ -36,24 +36,24 @@ record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waiting
     HeartbeatState waiting(long nowMs) {
         return waitingMs.isPresent()
                 ? this
-                : new HeartbeatState(hasAnswered, answeredMs, OptionalLong.of(nowMs), acceptedMs);
+                : new HeartbeatState(hasResponded, respondedMs, OptionalLong.of(nowMs), acceptedMs);
     }
 
-    /** A second connection was accepted, and a heartbeat was sent on it. Another one may replace it while answers are missing. */
+    /** A second connection was accepted, and a heartbeat was sent on it. Another one may replace it while responses are missing. */
     HeartbeatState accepted(long nowMs) {
         return acceptedMs.isPresent()
                 ? this
-                : new HeartbeatState(hasAnswered, answeredMs, waitingMs, OptionalLong.of(nowMs));
+                : new HeartbeatState(hasResponded, respondedMs, waitingMs, OptionalLong.of(nowMs));
     }
 
     /** The second connection was refused, or the peer has closed it. */
     HeartbeatState notAccepted() {
-        return new HeartbeatState(hasAnswered, answeredMs, waitingMs, OptionalLong.empty());
+        return new HeartbeatState(hasResponded, respondedMs, waitingMs, OptionalLong.empty());
     }
 
-    /** This process was paused itself, so all answers get the whole time again. */
+    /** This process was paused itself, so all timeouts restart. */
     HeartbeatState resumed(long nowMs) {
-        return new HeartbeatState(hasAnswered, nowMs, from(waitingMs, nowMs), from(acceptedMs, nowMs));
+        return new HeartbeatState(hasResponded, nowMs, from(waitingMs, nowMs), from(acceptedMs, nowMs));
     }
 
     private static OptionalLong from(OptionalLong since, long nowMs) {
@@ -62,23 +62,23 @@ record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waiting
 
     /** The first one is due at once. */
     boolean isHeartbeatDue(long nowMs, long timeoutMs) {
-        return waitingMs.isEmpty() && (!hasAnswered || nowMs - answeredMs >= timeoutMs / REST_DIVISOR);
+        return waitingMs.isEmpty() && (!hasResponded || nowMs - respondedMs >= timeoutMs / REST_DIVISOR);
     }
 
     boolean needsSecondConnection(long nowMs, long timeoutMs) {
-        return isMissing(waitingMs, nowMs, timeoutMs / ANSWER_DIVISOR);
+        return isMissing(waitingMs, nowMs, timeoutMs / RESPONSE_DIVISOR);
     }
 
-    /** Whether the process accepts connections but answers nothing. */
+    /** Whether the process accepts connections but does not respond. */
     boolean hangs(long nowMs, long timeoutMs) {
-        return isMissing(waitingMs, nowMs, timeoutMs) && isMissing(acceptedMs, nowMs, timeoutMs / ANSWER_DIVISOR);
+        return isMissing(waitingMs, nowMs, timeoutMs) && isMissing(acceptedMs, nowMs, timeoutMs / RESPONSE_DIVISOR);
     }
 
     /** Whether the peer does not respond, for whatever reason. */
     boolean isSilent(long nowMs, long timeoutMs) {
-        return hasAnswered
+        return hasResponded
                 ? isMissing(waitingMs, nowMs, timeoutMs)
-                : nowMs - answeredMs >= TIMEOUTS_TO_START * timeoutMs;
+                : nowMs - respondedMs >= TIMEOUTS_TO_START * timeoutMs;
     }
 
     /** Whether the peer may be about to become silent: one that vanished together with a silent one is. */
@@ -87,7 +87,7 @@ record HeartbeatState(boolean hasAnswered, long answeredMs, OptionalLong waiting
     }
 
     /** Whether a second connection was accepted, and so long ago that a peer that has just come back would have responded. */
-    boolean acceptsInVain(long nowMs, long timeoutMs) {
+    boolean acceptsWithoutResponding(long nowMs, long timeoutMs) {
         return isMissing(acceptedMs, nowMs, timeoutMs / REST_DIVISOR);
     }
 

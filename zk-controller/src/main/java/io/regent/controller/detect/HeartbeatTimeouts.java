@@ -3,7 +3,7 @@ package io.regent.controller.detect;
 import java.util.stream.LongStream;
 
 /**
- * After how long without an answer a peer is reported. 0 stands for never.
+ * After how long without a response a peer is reported. 0 stands for never.
  *
  * @param hangMs until a process that accepts connections is reported dead by this node alone
  * @param silenceMs until any peer is reported silent, so that all nodes decide together

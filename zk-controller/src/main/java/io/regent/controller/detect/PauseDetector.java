@@ -1,7 +1,7 @@
 package io.regent.controller.detect;
 
 /**
- * Detects that this process itself was paused, from a tick that comes much too late. Peers must not be blamed for answers that were
+ * Detects that this process itself was paused, from a tick that comes much too late. Peers must not be blamed for responses that were
  * due meanwhile. Used by one thread.
  */
 final class PauseDetector {

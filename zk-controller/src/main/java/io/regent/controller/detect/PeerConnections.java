@@ -1,13 +1,11 @@
 package io.regent.controller.detect;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.Future;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.transport.Connector;
@@ -19,8 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps two connections open to the process behind one registration of a peer, and reports when that process is dead. It goes on
- * connecting to a dead peer, and reports it alive when it answers.
+ * Keeps two connections open to the process behind one registration of a peer, and reports when that process is dead. It keeps
+ * connecting to a dead peer, and reports it alive when it responds.
  *
  * <p>Confined to its event loop.
  */
@@ -29,7 +27,7 @@ final class PeerConnections {
     private static final int CONNECTIONS = 2;
 
     /**
-     * A refusal comes at once, so anything slower counts as no answer. After 2 seconds some kernels give up by themselves, which would
+     * A refusal comes at once, so anything slower counts as no response. After 2 seconds some kernels give up by themselves, which would
      * look like a refusal.
      */
     private static final int CONNECT_TIMEOUT_MS = 1_500;
@@ -60,13 +58,13 @@ final class PeerConnections {
         /** An attempt failed while no connection was open. */
         void connectFailed(int brokerId);
 
-        void reported(PeerWatch.Report sighting);
+        void reported(PeerWatch.Report report);
 
-        /** The peer does not answer any more. */
+        /** The peer has stopped responding. */
         void silent(int brokerId);
 
-        /** The silent peer answers. */
-        void answersAgain(int brokerId);
+        /** The silent peer responds. */
+        void respondsAgain(int brokerId);
     }
 
     private final EventLoop loop;
@@ -81,7 +79,7 @@ final class PeerConnections {
     private Optional<Future<?>> nextAttempt = Optional.empty();
     private boolean connecting;
     private int shortLived;
-    /** What was reported about the peer since it answered last. One that hangs may die as well. */
+    /** What was reported about the peer since it last responded. One that hangs may die as well. */
     private boolean reportedDead;
 
     private boolean reportedHung;
@@ -116,8 +114,7 @@ final class PeerConnections {
         @Override
         public void hangs(String evidence) {
             reportedHung = true;
-            listener.reported(
-                    new PeerWatch.Dead(peer.id(), peer.epoch(), PeerWatch.Sign.UNANSWERED_HEARTBEATS, evidence));
+            listener.reported(new PeerWatch.Dead(peer.id(), peer.epoch(), PeerWatch.Sign.MISSED_HEARTBEATS, evidence));
         }
 
         @Override
@@ -127,10 +124,10 @@ final class PeerConnections {
         }
 
         @Override
-        public void answersAgain() {
+        public void respondsAgain() {
             if (reportedSilent) {
                 reportedSilent = false;
-                listener.answersAgain(peer.id());
+                listener.respondsAgain(peer.id());
             }
             if (isDead()) {
                 reportAlive();
@@ -187,7 +184,12 @@ final class PeerConnections {
             return;
         }
         connecting = true;
-        ChannelFuture attempt = connector.connect(loop, endpoint, CONNECT_TIMEOUT_MS, new IgnoreErrors(), new Connector.Option<>(ChannelOption.SO_KEEPALIVE, true));
+        ChannelFuture attempt = connector.connect(
+                loop,
+                endpoint,
+                CONNECT_TIMEOUT_MS,
+                new IgnoreErrors(),
+                new Connector.Option<>(ChannelOption.SO_KEEPALIVE, true));
         attempt.addListener(done -> {
             connecting = false;
             if (closed) {
@@ -262,7 +264,7 @@ final class PeerConnections {
                     peer.epoch(),
                     PeerWatch.Sign.CLOSED_CONNECTIONS,
                     "its connections closed, and " + endpoint.host() + ":" + endpoint.port() + " refused "
-                            + evidence.refusals() + " more"));
+                            + evidence.refusals() + " new ones"));
         }
     }
 
@@ -298,12 +300,12 @@ final class PeerConnections {
         heartbeat.ifPresent(each -> each.tick(nowMs));
     }
 
-    /** Whether the peer is silent, or will be within a moment unless it answers. */
+    /** Whether the peer is silent, or will be within a moment unless it responds. */
     boolean isMissing(long nowMs) {
         return heartbeat.filter(each -> each.isMissing(nowMs)).isPresent();
     }
 
-    /** This process itself was paused, so answers that were due meanwhile do not count as missing. */
+    /** This process itself was paused, so responses that were due meanwhile do not count as missing. */
     void resumed(long nowMs) {
         heartbeat.ifPresent(each -> each.resumed(nowMs));
     }

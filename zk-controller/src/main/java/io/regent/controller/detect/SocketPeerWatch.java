@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * refuses new ones. Heartbeats also detect a peer that hangs or is silent.
  *
  * <p>Any thread may call it. It has one event loop of its own. Without heartbeats, requests are only sent to a peer that was reported
- * dead, to see whether it answers.
+ * dead, to see whether it responds.
  */
 public final class SocketPeerWatch implements PeerWatch {
 
@@ -54,7 +54,7 @@ public final class SocketPeerWatch implements PeerWatch {
 
     private Silence reportedSilence = Silence.NONE;
 
-    private Consumer<Report> listener = sighting -> {};
+    private Consumer<Report> listener = report -> {};
 
     /** @param nodeId this node, which is not watched */
     public SocketPeerWatch(int nodeId, Connector connector, HeartbeatTimeouts timeouts) {
@@ -102,7 +102,7 @@ public final class SocketPeerWatch implements PeerWatch {
         try {
             loop.execute(() -> update(wanted));
         } catch (RejectedExecutionException e) {
-            LOG.debug("Already closed: {} peers are not watched", wanted.size());
+            LOG.debug("Not watching {} peers: the failure detector is closed", wanted.size());
         }
     }
 
@@ -160,28 +160,28 @@ public final class SocketPeerWatch implements PeerWatch {
         }
 
         @Override
-        public void reported(Report sighting) {
-            if (sighting instanceof Dead dead) {
+        public void reported(Report report) {
+            if (report instanceof Dead dead) {
                 reportDead(dead);
             } else {
-                listener.accept(sighting);
+                listener.accept(report);
             }
         }
 
         @Override
         public void silent(int brokerId) {
             if (limit.allows(brokerId, nowMs())) {
-                LOG.info("Broker {} has answered nothing for {} ms", brokerId, timeouts.silenceMs());
+                LOG.info("Broker {} has not responded to heartbeats for {} ms", brokerId, timeouts.silenceMs());
                 unreported.remove(brokerId);
             } else {
-                LOG.warn("Broker {} is silent again and again, which is not reported: its session decides", brokerId);
+                LOG.warn("Broker {} keeps timing out; falling back to its ZooKeeper session timeout", brokerId);
                 unreported.add(brokerId);
             }
         }
 
         @Override
-        public void answersAgain(int brokerId) {
-            LOG.info("Broker {} answers again", brokerId);
+        public void respondsAgain(int brokerId) {
+            LOG.info("Broker {} is responding again", brokerId);
             reportSilence(nowMs());
         }
     }
@@ -192,7 +192,7 @@ public final class SocketPeerWatch implements PeerWatch {
         Set<Integer> responding = new HashSet<>(Set.of(nodeId));
         connections.forEach((id, peer) -> {
             peer.silence().filter(node -> !unreported.contains(id)).ifPresent(silent::add);
-            // The host of a dead process was reached, so that peer is on neither side of a cut.
+            // The host of a dead process was reached, so that peer is on neither side of a network partition.
             if (!peer.isDead()) {
                 (peer.isMissing(nowMs) ? missing : responding).add(id);
             }
@@ -206,11 +206,12 @@ public final class SocketPeerWatch implements PeerWatch {
 
     private void reportDead(Dead report) {
         if (limit.allows(report.brokerId(), nowMs())) {
-            LOG.info("Broker {} is dead: {}", report.brokerId(), report.evidence());
+            LOG.info("Broker {} is suspected: {}", report.brokerId(), report.evidence());
             listener.accept(report);
         } else {
             LOG.warn(
-                    "Broker {} seems dead again ({}), but was found dead {} times within {} s: its session decides",
+                    "Broker {} appears to have failed again ({}), but was already suspected {} times within {} s;"
+                            + " falling back to its ZooKeeper session timeout",
                     report.brokerId(),
                     report.evidence(),
                     DeathReportLimit.MAX_REPORTS,
@@ -250,7 +251,7 @@ public final class SocketPeerWatch implements PeerWatch {
     @Override
     public void close() {
         loop.execute(() -> {
-            listener = sighting -> {};
+            listener = report -> {};
             connections.values().forEach(PeerConnections::close);
             connections.clear();
         });

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The nodes whose last connection closed a moment ago: they may be dead, and ZooKeeper cannot know it yet. No decision depends on it;
- * callers may wait a moment before they answer. Any thread.
+ * callers may wait a moment before they respond. Any thread.
  */
 final class Suspects {
 

@@ -15,7 +15,7 @@ public final class ControllerRequests {
 
     private ControllerRequests() {}
 
-    /** Create topics. Answered by {@link ControllerResponse.TopicsCreated}. */
+    /** Create topics. The response is {@link ControllerResponse.TopicsCreated}. */
     public record CreateTopics(List<NewTopic> topics, boolean validateOnly) implements Event.Request {
         public CreateTopics {
             topics = List.copyOf(topics);
@@ -52,7 +52,7 @@ public final class ControllerRequests {
     /** Stands for "the node's default" in {@link NewTopic}. */
     public static final short DEFAULT = -1;
 
-    /** Give topics more partitions. Answered by {@link ControllerResponse.PartitionsCreated}. */
+    /** Give topics more partitions. The response is {@link ControllerResponse.PartitionsCreated}. */
     public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly) implements Event.Request {
         public CreatePartitions {
             topics = List.copyOf(topics);
@@ -67,7 +67,7 @@ public final class ControllerRequests {
      */
     public record MorePartitions(String topic, int totalCount, Optional<List<List<Integer>>> assignments) {}
 
-    /** Delete topics. Answered by {@link ControllerResponse.TopicsDeleted}, in this order. */
+    /** Delete topics. The response is {@link ControllerResponse.TopicsDeleted}, in this order. */
     public record DeleteTopics(List<TopicRef> topics) implements Event.Request {
         public DeleteTopics {
             topics = List.copyOf(topics);
@@ -104,7 +104,7 @@ public final class ControllerRequests {
     }
 
     /**
-     * Elect leaders. Answered by {@link ControllerResponse.LeadersElected}.
+     * Elect leaders. The response is {@link ControllerResponse.LeadersElected}.
      *
      * @param partitions which, as the client named them, be there such partitions or not; empty for all of the cluster
      */
@@ -112,14 +112,14 @@ public final class ControllerRequests {
             implements Event.Request {}
 
     /**
-     * Move partitions to other replicas, or cancel that (KIP-455). Answered by {@link ControllerResponse.ReassignmentsAltered}.
+     * Move partitions to other replicas, or cancel that (KIP-455). The response is {@link ControllerResponse.ReassignmentsAltered}.
      *
      * @param targets by partition, the replicas it shall have as the client wrote them, or empty to cancel
      */
     public record AlterReassignments(SortedMap<PartitionId, Optional<Replicas>> targets) implements Event.Request {}
 
     /**
-     * Which partitions are being reassigned (KIP-455). Answered by {@link ControllerResponse.ReassignmentsListed}.
+     * Which partitions are being reassigned (KIP-455). The response is {@link ControllerResponse.ReassignmentsListed}.
      *
      * @param partitions which to look at, as the client named them, be there such partitions or not; empty for all of the
      *     cluster
@@ -127,7 +127,7 @@ public final class ControllerRequests {
     public record ListReassignments(Optional<SortedSet<PartitionId>> partitions) implements Event.Request {}
 
     /**
-     * A leader changes the ISR of partitions it leads (KIP-497). Answered by {@link ControllerResponse.PartitionsAltered}.
+     * A leader changes the ISR of partitions it leads (KIP-497). The response is {@link ControllerResponse.PartitionsAltered}.
      *
      * @param brokerId the leader's id
      * @param brokerEpoch its broker epoch
@@ -164,14 +164,14 @@ public final class ControllerRequests {
     }
 
     /**
-     * A broker wants to shut down, and its leaders moved away first. Answered by {@link ControllerResponse.ShutdownProgress}.
+     * A broker wants to shut down, and its leaders moved away first. The response is {@link ControllerResponse.ShutdownProgress}.
      *
      * @param brokerEpoch its broker epoch, or {@link #ANY_EPOCH} from brokers that do not send it
      */
     public record Shutdown(int brokerId, long brokerEpoch) implements Event.Request {}
 
     /**
-     * A broker needs producer ids (KIP-730). Answered by {@link ControllerResponse.ProducerIdsAllocated}.
+     * A broker needs producer ids (KIP-730). The response is {@link ControllerResponse.ProducerIdsAllocated}.
      *
      * @param brokerEpoch its broker epoch
      */

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 /** The response to an {@link Event.Request}; it is sent once the step's commits are durable. */
 public sealed interface ControllerResponse {
 
-    /** One result a topic, in the order of the request. */
+    /** One result per topic, in the order of the request. */
     record TopicsCreated(List<CreatedTopic> topics) implements ControllerResponse {}
 
     /**
@@ -26,19 +26,19 @@ public sealed interface ControllerResponse {
     record CreatedTopic(
             String name, Outcome outcome, TopicId id, List<Assignment> assignments, Map<String, String> config) {}
 
-    /** One result a topic. */
+    /** One result per topic. */
     record PartitionsCreated(SortedMap<String, Outcome> topics) implements ControllerResponse {}
 
-    /** One result a topic, in the order of the request. The deletion itself goes on afterwards. */
+    /** One result per topic, in the order of the request. The deletion itself continues afterwards. */
     record TopicsDeleted(List<DeletedTopic> topics) implements ControllerResponse {}
 
     /** Whether one deletion was accepted; name and id are filled in where they are known. */
     record DeletedTopic(String name, TopicId id, Outcome outcome) {}
 
-    /** One result a partition; an election of all partitions leaves out those that needed none. */
+    /** One result per partition; an election of all partitions leaves out those that needed none. */
     record LeadersElected(SortedMap<PartitionId, Outcome> partitions) implements ControllerResponse {}
 
-    /** One result a partition. The reassignment itself goes on afterwards. */
+    /** One result per partition. The reassignment itself continues afterwards. */
     record ReassignmentsAltered(SortedMap<PartitionId, Outcome> partitions) implements ControllerResponse {}
 
     /** The assignments of those partitions that are being reassigned. */
@@ -48,7 +48,7 @@ public sealed interface ControllerResponse {
      * What came of AlterPartition.
      *
      * @param outcome of the whole request; when it is not OK there are no partitions
-     * @param partitions one result a partition, in the order of the request
+     * @param partitions one result per partition, in the order of the request
      */
     record PartitionsAltered(Outcome outcome, List<AlteredPartition> partitions) implements ControllerResponse {}
 

@@ -1,6 +1,6 @@
 package io.regent.controller.event;
 
-/** The outcomes that the controller answers, each with its error code of Kafka's protocol. */
+/** The outcomes that the controller returns, each with its error code of Kafka's protocol. */
 public enum ErrorCode {
     UNKNOWN_SERVER_ERROR(-1),
     NONE(0),

@@ -127,23 +127,23 @@ public sealed interface Event {
     }
 
     /**
-     * A broker answered a LeaderAndIsr request.
+     * A broker responded to a LeaderAndIsr request.
      *
      * @param brokerEpoch the epoch of the broker when it responded; a response with a stale epoch is ignored
      * @param accepted the partitions that it serves now
-     * @param inFailedLogDirectory the partitions that it answered with KAFKA_STORAGE_ERROR
+     * @param inFailedLogDirectory the partitions for which it returned KAFKA_STORAGE_ERROR
      * @param refused the partitions that it will not serve for another reason, which does not go away by itself: it holds
      *     the log of another topic of that name, say
      */
-    record LeaderAndIsrAnswered(
+    record LeaderAndIsrResponseReceived(
             int brokerId,
             long brokerEpoch,
             PartitionSet accepted,
             PartitionSet inFailedLogDirectory,
             PartitionSet refused)
             implements Event {
-        /** An answer of a broker that serves all but what stands in a failed log directory. */
-        public LeaderAndIsrAnswered(
+        /** The response of a broker that serves all replicas except those in a failed log directory. */
+        public LeaderAndIsrResponseReceived(
                 int brokerId, long brokerEpoch, PartitionSet accepted, PartitionSet inFailedLogDirectory) {
             this(brokerId, brokerEpoch, accepted, inFailedLogDirectory, PartitionSet.EMPTY);
         }
@@ -155,12 +155,12 @@ public sealed interface Event {
     }
 
     /**
-     * A broker answered a StopReplica request that deletes replicas.
+     * A broker responded to a StopReplica request that deletes replicas.
      *
      * @param brokerEpoch the epoch of the broker when it responded; a response with a stale epoch is ignored
      * @param deleted the partitions whose log is gone; those that failed are left out, and stopped again when it restarts
      */
-    record StopReplicaAnswered(int brokerId, long brokerEpoch, PartitionSet deleted) implements Event {
+    record StopReplicaResponseReceived(int brokerId, long brokerEpoch, PartitionSet deleted) implements Event {
         @Override
         public boolean replacesOlder() {
             return false;
@@ -168,11 +168,11 @@ public sealed interface Event {
     }
 
     /**
-     * A broker answered a {@link BrokerQuery.LogEnds}, for all of its partitions or for some.
+     * A broker responded to a {@link BrokerQuery.LogEnds}, for all of its partitions or for some.
      *
      * @param number that of the query
      */
-    record LogEndsAnswered(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, LogEnd> ends)
+    record LogEndsReceived(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, LogEnd> ends)
             implements Event {
         @Override
         public boolean replacesOlder() {
@@ -181,11 +181,11 @@ public sealed interface Event {
     }
 
     /**
-     * A broker answered a {@link BrokerQuery.Settings}.
+     * A broker responded to a {@link BrokerQuery.Settings}.
      *
-     * @param minIsr its {@code min.insync.replicas} without dynamic overrides; 1 if it does not tell
+     * @param minIsr its {@code min.insync.replicas} without dynamic overrides; 1 if it does not report it
      */
-    record SettingsAnswered(int brokerId, long brokerEpoch, int minIsr) implements Event {
+    record SettingsReceived(int brokerId, long brokerEpoch, int minIsr) implements Event {
         @Override
         public boolean replacesOlder() {
             return false;
@@ -195,7 +195,7 @@ public sealed interface Event {
     /**
      * What {@code /admin/preferred_replica_election} holds: partitions whose preferred replica a tool wants to lead.
      *
-     * @param order the znode, which goes when the elections are done
+     * @param order the znode, which is deleted when the elections are done
      */
     record PreferredElectionsObserved(List<PartitionId> partitions, ReadZnode order) implements Event {
         public PreferredElectionsObserved {

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What ZooKeeper tells a new term about earlier ones, besides the image. Another controller may have changed partition states since
+ * What ZooKeeper holds for a new term about earlier ones, besides the image. Another controller may have changed partition states since
  * any of it was written. Immutable.
  *
  * @param isWritable whether the znodes of known brokers and claims exist, so that the term can keep them current

@@ -1,6 +1,5 @@
 package io.regent.controller.link;
 
-import org.apache.kafka.common.utils.ExponentialBackoff;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.BrokerQuery;
@@ -15,6 +14,7 @@ import io.regent.metadata.PartitionSet;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -55,7 +55,7 @@ final class BrokerChannel {
     private final ChannelMetrics metrics;
     private final BiConsumer<PartitionSet, ClusterImage> whenLed;
     private final Consumer<PartitionSet> whenServed;
-    private final ControlResponseHandler answers;
+    private final ControlResponseHandler responses;
     private final NewlyLedPartitions firstLeaders;
     private final Outbox outbox;
     private final RequestSource requests;
@@ -75,8 +75,8 @@ final class BrokerChannel {
     private volatile boolean ready;
     private boolean stateIsKnown;
     private RequestSource.Outgoing inFlight;
-    private int unanswered;
-    /** Whether the last response was STALE_BROKER_EPOCH. A new connection is no success then. */
+    private int unacknowledged;
+    /** Whether the last response was STALE_BROKER_EPOCH. A new connection then does not count as a success. */
     private boolean isRefused;
 
     /** Used by the controller's loop only. */
@@ -96,7 +96,7 @@ final class BrokerChannel {
     private volatile int queueSize;
 
     /**
-     * @param shared the unanswered requests of the term, shared by all channels
+     * @param shared what all channels of the term share
      * @param whenLed receives the new partitions that the broker leads, with an image that has them, on the event loop
      * @param whenServed receives the new partitions that the broker leads and has the metadata of, on the event loop
      */
@@ -116,7 +116,7 @@ final class BrokerChannel {
         this.metrics = metrics;
         this.whenLed = whenLed;
         this.whenServed = whenServed;
-        this.answers = new ControlResponseHandler(term, broker, shared);
+        this.responses = new ControlResponseHandler(term, broker, shared);
         this.firstLeaders = new NewlyLedPartitions(broker.id());
         this.outbox = new Outbox(broker.id(), settings.maxRequestBytes() / 10 * 9);
         this.requests = new RequestSource(broker, shared, outbox);
@@ -160,9 +160,10 @@ final class BrokerChannel {
         wasSuspected = true;
         eventLoop.execute(() -> {
             if (suspected) {
-                allAnswered();
+                allAcknowledged();
             } else if (!ready || inFlight != null) {
-                // After a cut, TCP itself may wait for many seconds before it repeats a handshake or a request.
+                // After a network outage, TCP itself may wait for many seconds before it repeats a handshake or a
+                // request.
                 moveTo(endpoint);
             }
         });
@@ -204,7 +205,7 @@ final class BrokerChannel {
         queries.moveTo(at);
         disconnect();
         if (at.isEmpty()) {
-            allAnswered();
+            allAcknowledged();
         }
         failures = 0;
         connect();
@@ -234,9 +235,9 @@ final class BrokerChannel {
             shared.add();
         }
         eventLoop.execute(() -> {
-            unanswered += isAwaited ? 1 : 0;
+            unacknowledged += isAwaited ? 1 : 0;
             if (closed) {
-                allAnswered();
+                allAcknowledged();
                 return;
             }
             announced++;
@@ -251,7 +252,7 @@ final class BrokerChannel {
             metrics.queued();
             sendNext();
             if (endpoint.isEmpty()) {
-                allAnswered();
+                allAcknowledged();
             }
             if (isOwn()) {
                 awaitQuiet();
@@ -277,7 +278,7 @@ final class BrokerChannel {
         sendNext();
     }
 
-    /** Sends nothing more, and stops waiting for answers. */
+    /** Sends nothing more, and stops waiting for responses. */
     void close() {
         metrics.close();
         eventLoop.execute(() -> {
@@ -285,14 +286,14 @@ final class BrokerChannel {
             queries.moveTo(Optional.empty());
             disconnect();
             queueSize = 0;
-            allAnswered();
+            allAcknowledged();
         });
     }
 
-    /** Counts all announcements to this broker as answered: they are, or no answer can be expected. */
-    private void allAnswered() {
-        shared.done(unanswered);
-        unanswered = 0;
+    /** Counts all announcements to this broker as acknowledged: either they are, or no response can be expected. */
+    private void allAcknowledged() {
+        shared.done(unacknowledged);
+        unacknowledged = 0;
     }
 
     private void connect() {
@@ -338,7 +339,7 @@ final class BrokerChannel {
         long delayMs = BACKOFF.backoff(failures++);
         LOG.atLevel(level)
                 .log(
-                        "[{}] no connection to broker {} at {}, again in {} ms: {}",
+                        "[{}] connection to broker {} at {} failed; retrying in {} ms: {}",
                         term,
                         brokerId,
                         at.connectionString(),
@@ -366,7 +367,7 @@ final class BrokerChannel {
         });
     }
 
-    /** Starts to send over a new connection, first the request that was unanswered on the last one. */
+    /** Starts to send over a new connection, first the request that was in flight on the last one. */
     private void begin() {
         ready = true;
         if (inFlight != null) {
@@ -389,7 +390,7 @@ final class BrokerChannel {
             }
             send(next.get());
         } else if (requests.isEmpty()) {
-            allAnswered();
+            allAcknowledged();
         }
     }
 
@@ -405,7 +406,7 @@ final class BrokerChannel {
         return brokerId == term.controllerId();
     }
 
-    /** Waits until no announcements arrive and the other brokers have answered theirs, or for a bounded time; then sends the metadata. */
+    /** Waits until no announcements arrive and the other brokers have acknowledged theirs, or for a bounded time; then sends the metadata. */
     private void awaitQuiet() {
         if (awaitingQuiet) {
             return;
@@ -415,7 +416,7 @@ final class BrokerChannel {
         int announcedBefore = announced;
         eventLoop.schedule(YIELD_MS, () -> {
             awaitingQuiet = false;
-            boolean isQuiet = announced == announcedBefore && !shared.hasMoreThan(unanswered);
+            boolean isQuiet = announced == announcedBefore && !shared.hasMoreThan(unacknowledged);
             if (isQuiet || yields >= MAX_YIELDS) {
                 yields = 0;
                 outbox.quietPeriodBegan();
@@ -429,40 +430,41 @@ final class BrokerChannel {
     private void send(RequestSource.Outgoing outgoing) {
         inFlight = outgoing;
         BrokerConnection over = connection;
-        var unused = over.send(outgoing.body()).whenComplete((answer, failure) -> {
-            // If the answer is lost, the request stays in flight, and the next connection sends it again.
+        var unused = over.send(outgoing.body()).whenComplete((response, failure) -> {
+            // If the response is lost, the request stays in flight, and the next connection sends it again.
             if (failure == null && over == connection && !closed) {
-                isRefused = answer.isStaleBrokerEpoch();
+                isRefused = response.isStaleBrokerEpoch();
                 if (isRefused) {
                     // Either the broker has registered again, and this channel will be closed, or another broker has
                     // its address.
                     disconnect();
                     connectLater(
-                            endpoint.orElseThrow(), "the broker there has a newer broker epoch than " + broker.epoch());
+                            endpoint.orElseThrow(),
+                            "the broker at this address has a broker epoch newer than " + broker.epoch());
                 } else {
-                    answered(outgoing.batch(), answer);
+                    responded(outgoing.batch(), response);
                 }
             }
         });
     }
 
-    private void answered(Outbox.Batch batch, BrokerResponse answer) {
+    private void responded(Outbox.Batch batch, BrokerResponse response) {
         inFlight = null;
         failures = 0;
         shared.deletedTopics().confirm(brokerId, deletionsSent);
         try {
-            answers.take(batch, answer);
+            responses.take(batch, response);
         } catch (RuntimeException e) {
             LOG.error("[{}] broker {} sent an invalid response", term, brokerId, e);
         }
         if (batch instanceof Outbox.Batch.LeaderAndIsr sent) {
-            PartitionSet led = firstLeaders.leaderAndIsrAnswered(sent);
+            PartitionSet led = firstLeaders.onLeaderAndIsrResponse(sent);
             if (!led.isEmpty()) {
                 outbox.served(led);
                 whenLed.accept(led, sent.image());
             }
         } else if (batch instanceof Outbox.Batch.UpdateMetadata sent) {
-            PartitionSet served = firstLeaders.updateMetadataAnswered(sent);
+            PartitionSet served = firstLeaders.onUpdateMetadataResponse(sent);
             if (!served.isEmpty()) {
                 whenServed.accept(served);
             }

@@ -1,7 +1,5 @@
 package io.regent.controller.link;
 
-import io.regent.controller.transport.Connector;
-import io.netty.resolver.AddressResolverGroup;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.BrokerQuery;
@@ -9,6 +7,7 @@ import io.regent.controller.port.BrokerLink;
 import io.regent.controller.port.LinkEvent;
 import io.regent.controller.transport.BrokerConnection;
 import io.regent.controller.transport.BrokerTransport;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.transport.NettyTransport;
 import io.regent.metadata.BrokerRegistration;
@@ -176,7 +175,7 @@ public final class BrokerChannels implements BrokerLink {
         Optional<Endpoint> endpoint = endpoint(broker);
         if (endpoint.isEmpty()) {
             LOG.error(
-                    "[{}] broker {} cannot be sent any request: it has no listener {} that speaks {}, only {}",
+                    "[{}] cannot send requests to broker {}: it has no listener {} with security protocol {}. Its listeners are {}",
                     term,
                     broker.id(),
                     settings.listenerName(),
@@ -201,7 +200,7 @@ public final class BrokerChannels implements BrokerLink {
         TermContext current = context;
         PartitionSet unserved = unserved(announcements);
         long deletions = current.deletedTopics().record(announcements);
-        // Counts as unanswered itself until every channel has its part; otherwise AllAnswered could be reported too
+        // Counts as pending itself until every channel has its part; otherwise AllAcknowledged could be reported too
         // early.
         current.add();
         synchronized (distributing) {
@@ -235,14 +234,12 @@ public final class BrokerChannels implements BrokerLink {
     @Override
     public void query(Term term, BrokerQuery query) {
         BrokerChannel channel = channels.get(query.brokerId());
-        if (channel != null
-                && context.term().equals(term)
-                && channel.broker().epoch() == query.brokerEpoch()) {
+        if (channel != null && context.term().equals(term) && channel.broker().epoch() == query.brokerEpoch()) {
             channel.query(query);
         }
     }
 
-    /** The new partitions of each topic whose leaders are all connected, so that their first LeaderAndIsr will soon be answered. */
+    /** The new partitions of each topic whose leaders are all connected, so that their first LeaderAndIsr will soon be acknowledged. */
     private PartitionSet unserved(Announcements announcements) {
         PartitionSet created = announcements.newReplicas().partitions();
         if (created.isEmpty() || !announcements.complete().isEmpty()) {

@@ -29,23 +29,23 @@ final class ControlResponseHandler {
 
     private final Term term;
     private final BrokerRegistration broker;
-    private final TermContext unanswered;
+    private final TermContext context;
 
-    ControlResponseHandler(Term term, BrokerRegistration broker, TermContext unanswered) {
+    ControlResponseHandler(Term term, BrokerRegistration broker, TermContext context) {
         this.term = term;
         this.broker = broker;
-        this.unanswered = unanswered;
+        this.context = context;
     }
 
     /** Handles the response to the request with this batch. */
-    void take(Outbox.Batch sent, BrokerResponse answer) {
-        switch (answer) {
+    void take(Outbox.Batch sent, BrokerResponse response) {
+        switch (response) {
             case BrokerResponse.LeaderAndIsr accepted -> leaderAndIsr((Outbox.Batch.LeaderAndIsr) sent, accepted);
             case BrokerResponse.Whole(StopReplicaResponse stopped) ->
                 stopReplica((Outbox.Batch.StopReplicas) sent, stopped);
             case BrokerResponse.Whole(UpdateMetadataResponse updated) -> isAccepted("UpdateMetadata", updated.error());
             case BrokerResponse.Whole(AbstractResponse other) ->
-                throw new IllegalArgumentException("no answer to a control request: " + other);
+                throw new IllegalArgumentException("not a response to a control request: " + other);
         }
     }
 
@@ -53,25 +53,29 @@ final class ControlResponseHandler {
         if (error == Errors.NONE) {
             return true;
         }
-        LOG.warn("[{}] broker {} answered {} with {}", term, broker.id(), what, error);
+        LOG.warn("[{}] broker {} responded to {} with {}", term, broker.id(), what, error);
         if (error == Errors.STALE_CONTROLLER_EPOCH) {
-            unanswered.publish(new LinkEvent.StaleControllerEpoch(term.epoch(), broker.id()));
+            context.publish(new LinkEvent.StaleControllerEpoch(term.epoch(), broker.id()));
         }
         return false;
     }
 
-    private void leaderAndIsr(Outbox.Batch.LeaderAndIsr sent, BrokerResponse.LeaderAndIsr answer) {
-        if (!isAccepted("LeaderAndIsr", answer.error())) {
+    private void leaderAndIsr(Outbox.Batch.LeaderAndIsr sent, BrokerResponse.LeaderAndIsr response) {
+        if (!isAccepted("LeaderAndIsr", response.error())) {
             return;
         }
         Map<Uuid, String> names = names(sent.topics());
         PartitionSet.Builder accepted = PartitionSet.builder();
         PartitionSet.Builder failed = PartitionSet.builder();
         PartitionSet.Builder refused = PartitionSet.builder();
-        for (BrokerResponse.LeaderAndIsr.Topic topic : answer.topics()) {
+        for (BrokerResponse.LeaderAndIsr.Topic topic : response.topics()) {
             String name = names.get(topic.id());
             if (name == null) {
-                LOG.warn("[{}] broker {} answered LeaderAndIsr of {}", term, broker.id(), topic.id());
+                LOG.warn(
+                        "[{}] broker {} sent a LeaderAndIsr response for topic id {}, which was not in the request",
+                        term,
+                        broker.id(),
+                        topic.id());
             } else {
                 accepted.addAll(name, topic.accepted());
                 for (BrokerResponse.LeaderAndIsr.Refusal refusal : topic.refusals()) {
@@ -79,7 +83,7 @@ final class ControlResponseHandler {
                 }
             }
         }
-        publish(new Event.LeaderAndIsrAnswered(
+        publish(new Event.LeaderAndIsrResponseReceived(
                 broker.id(), broker.epoch(), accepted.build(), failed.build(), refused.build()));
     }
 
@@ -100,11 +104,11 @@ final class ControlResponseHandler {
             failed.add(topic, refusal.partition());
         } else if (refusal.error() == Errors.STALE_CONTROLLER_EPOCH) {
             // For a single partition: the broker is in this leader epoch already.
-            LOG.debug("[{}] broker {} knew the state of {}-{}", term, broker.id(), topic, refusal.partition());
+            LOG.debug("[{}] broker {} already had the state of {}-{}", term, broker.id(), topic, refusal.partition());
         } else {
             refused.add(topic, refusal.partition());
             LOG.warn(
-                    "[{}] broker {} answered LeaderAndIsr of {}-{} with {}",
+                    "[{}] broker {} responded to LeaderAndIsr for {}-{} with {}",
                     term,
                     broker.id(),
                     topic,
@@ -123,7 +127,7 @@ final class ControlResponseHandler {
                 PartitionId partition = new PartitionId(each.topicName(), each.partitionIndex());
                 failed.add(partition);
                 LOG.warn(
-                        "[{}] broker {} answered StopReplica of {} with {}",
+                        "[{}] broker {} responded to StopReplica for {} with {}",
                         term,
                         broker.id(),
                         partition,
@@ -138,11 +142,11 @@ final class ControlResponseHandler {
         }
         PartitionSet all = deleted.build();
         if (!all.isEmpty()) {
-            publish(new Event.StopReplicaAnswered(broker.id(), broker.epoch(), all));
+            publish(new Event.StopReplicaResponseReceived(broker.id(), broker.epoch(), all));
         }
     }
 
-    private void publish(Event answer) {
-        unanswered.publish(new LinkEvent.Answered(term.epoch(), answer));
+    private void publish(Event response) {
+        context.publish(new LinkEvent.ResponseReceived(term.epoch(), response));
     }
 }

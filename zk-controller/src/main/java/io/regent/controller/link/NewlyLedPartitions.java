@@ -4,7 +4,7 @@ import io.regent.metadata.PartitionSet;
 import java.util.List;
 
 /**
- * Tracks when a broker starts to serve the new partitions that it leads: after it has answered both their LeaderAndIsr and their
+ * Tracks when a broker starts to serve the new partitions that it leads: after it has acknowledged both their LeaderAndIsr and their
  * UpdateMetadata. Only then does it accept produce requests. Used by one thread.
  */
 final class NewlyLedPartitions {
@@ -16,8 +16,8 @@ final class NewlyLedPartitions {
         this.brokerId = brokerId;
     }
 
-    /** The broker has answered this request; returns the new partitions that it leads from now on. */
-    PartitionSet leaderAndIsrAnswered(Outbox.Batch.LeaderAndIsr sent) {
+    /** The broker has responded to this request; returns the new partitions that it leads from now on. */
+    PartitionSet onLeaderAndIsrResponse(Outbox.Batch.LeaderAndIsr sent) {
         PartitionSet.Builder begun = PartitionSet.builder();
         for (TopicStates topic : sent.topics()) {
             if (topic.hasNew()) {
@@ -42,8 +42,8 @@ final class NewlyLedPartitions {
         }
     }
 
-    /** The broker has answered this request; returns the new partitions that it serves from now on. */
-    PartitionSet updateMetadataAnswered(Outbox.Batch.UpdateMetadata sent) {
+    /** The broker has responded to this request; returns the new partitions that it serves from now on. */
+    PartitionSet onUpdateMetadataResponse(Outbox.Batch.UpdateMetadata sent) {
         if (led.isEmpty()) {
             return PartitionSet.EMPTY;
         }

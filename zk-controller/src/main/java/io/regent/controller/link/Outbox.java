@@ -28,7 +28,7 @@ final class Outbox {
 
     /**
      * LeaderAndIsr waits for at most this many UpdateMetadata that emptied the queue, since new partitions may arrive faster than a
-     * broker answers.
+     * broker responds.
      */
     static final int MAX_BEFORE_LEADER_AND_ISR = 10;
 

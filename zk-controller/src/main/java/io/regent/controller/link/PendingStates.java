@@ -81,7 +81,7 @@ final class PendingStates {
         newCount -= topic.newCount();
     }
 
-    /** Removes partitions that need not be sent any more. */
+    /** Removes partitions that no longer need to be sent. */
     void remove(PartitionSet partitions) {
         partitions.forEachTopic((name, numbers) -> {
             PendingTopic topic = topics.get(name);

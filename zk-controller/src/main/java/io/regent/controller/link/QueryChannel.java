@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Runs the queries of one term against one registration of a broker, and repeats them until they are answered. It has a connection of
+ * Runs the queries of one term against one registration of a broker, and retries them until the broker responds. It has a connection of
  * its own, so that no control request waits for a query, and only while a query is open. Keeps the newest query of each partition, so
  * its size is bounded by their number. Confined to its event loop.
  */
@@ -32,7 +32,7 @@ final class QueryChannel {
     /** The most partitions in one request, so that it keeps neither the broker nor the event loop from other work for long. */
     static final int MAX_PARTITIONS = 2_000;
 
-    private record Asked(long number, int leaderEpoch) {}
+    private record Queried(long number, int leaderEpoch) {}
 
     private final Term term;
     private final int brokerId;
@@ -41,13 +41,13 @@ final class QueryChannel {
     private final Consumer<LinkEvent> listener;
 
     /** The partitions to ask for next. A partition is in at most one of the three maps. */
-    private final TreeMap<PartitionId, Asked> due = new TreeMap<>();
+    private final TreeMap<PartitionId, Queried> due = new TreeMap<>();
 
-    private final SortedMap<PartitionId, Asked> inFlight = new TreeMap<>();
+    private final SortedMap<PartitionId, Queried> inFlight = new TreeMap<>();
     /** The partitions that the broker could not report. They are due again after a back-off, and after all others. */
-    private final SortedMap<PartitionId, Asked> failed = new TreeMap<>();
+    private final SortedMap<PartitionId, Queried> failed = new TreeMap<>();
 
-    /** How many queries of the settings are unanswered. */
+    /** How many queries of the settings await a response. */
     private int settingsQueries;
 
     private Optional<Endpoint> endpoint = Optional.empty();
@@ -76,7 +76,7 @@ final class QueryChannel {
                 ends.leaderEpochs().forEach((partition, leaderEpoch) -> {
                     inFlight.remove(partition);
                     failed.remove(partition);
-                    due.put(partition, new Asked(ends.number(), leaderEpoch));
+                    due.put(partition, new Queried(ends.number(), leaderEpoch));
                 });
         }
         proceed();
@@ -130,7 +130,7 @@ final class QueryChannel {
         whenRead(connection.minIsr(brokerId), minIsr -> {
             settingsQueries -= queries;
             for (int i = 0; i < queries; i++) {
-                publish(new Event.SettingsAnswered(brokerId, brokerEpoch, minIsr));
+                publish(new Event.SettingsReceived(brokerId, brokerEpoch, minIsr));
             }
         });
     }
@@ -138,7 +138,7 @@ final class QueryChannel {
     private void readLogEnds() {
         SortedMap<PartitionId, Integer> leaderEpochs = new TreeMap<>();
         while (!due.isEmpty() && inFlight.size() < MAX_PARTITIONS) {
-            Map.Entry<PartitionId, Asked> next = due.pollFirstEntry();
+            Map.Entry<PartitionId, Queried> next = due.pollFirstEntry();
             inFlight.put(next.getKey(), next.getValue());
             leaderEpochs.put(next.getKey(), next.getValue().leaderEpoch());
         }
@@ -148,16 +148,16 @@ final class QueryChannel {
 
     private void logEndsRead(SortedMap<PartitionId, LogEnd> ends) {
         SortedMap<Long, SortedMap<PartitionId, LogEnd>> byQuery = new TreeMap<>();
-        inFlight.forEach((partition, asked) -> {
+        inFlight.forEach((partition, queried) -> {
             if (ends.containsKey(partition)) {
-                byQuery.computeIfAbsent(asked.number(), number -> new TreeMap<>())
+                byQuery.computeIfAbsent(queried.number(), number -> new TreeMap<>())
                         .put(partition, ends.get(partition));
             } else {
-                failed.put(partition, asked);
+                failed.put(partition, queried);
             }
         });
         inFlight.clear();
-        byQuery.forEach((number, some) -> publish(new Event.LogEndsAnswered(brokerId, brokerEpoch, number, some)));
+        byQuery.forEach((number, some) -> publish(new Event.LogEndsReceived(brokerId, brokerEpoch, number, some)));
     }
 
     private <T> void whenRead(CompletableFuture<T> reading, Consumer<T> action) {
@@ -180,8 +180,8 @@ final class QueryChannel {
                 eventLoop);
     }
 
-    private void publish(Event answer) {
-        listener.accept(new LinkEvent.Answered(term.epoch(), answer));
+    private void publish(Event response) {
+        listener.accept(new LinkEvent.ResponseReceived(term.epoch(), response));
     }
 
     private void disconnect() {
@@ -198,7 +198,7 @@ final class QueryChannel {
     private void reconnectLater(String reason) {
         disconnect();
         LOG.atLevel(reconnects == 0 ? Level.WARN : Level.DEBUG)
-                .log("[{}] a query to broker {} failed and will be repeated: {}", term, brokerId, reason);
+                .log("[{}] a query to broker {} failed and will be retried: {}", term, brokerId, reason);
         awaitsReconnect = true;
         eventLoop.schedule(BrokerChannel.BACKOFF.backoff(reconnects++), () -> {
             awaitsReconnect = false;

@@ -73,8 +73,7 @@ final class RequestSource {
             } catch (RuntimeException e) {
                 halves = batch.halves();
                 if (halves.isEmpty()) {
-                    LOG.error(
-                            "[{}] cannot encode a request to broker {}, which misses it: {}", term, brokerId, batch, e);
+                    LOG.error("[{}] cannot encode a request to broker {}; dropping it: {}", term, brokerId, batch, e);
                 }
             }
             taken.removeFirst();
@@ -108,7 +107,7 @@ final class RequestSource {
     private Optional<Short> version(Versions over, ApiKeys key, short lowest) {
         Optional<Short> version = over.version(key, lowest);
         if (version.isEmpty()) {
-            LOG.error("[{}] broker {} does not take {} in any version known here", term, brokerId, key);
+            LOG.error("[{}] broker {} supports no version of {} that this controller can send", term, brokerId, key);
         }
         return version;
     }

@@ -22,62 +22,62 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * A broker that does not exist: requests to it are encoded as for a real one, but no connection sends them, and it answers that all
+ * A broker that does not exist: requests to it are encoded as for a real one, but no connection sends them, and it responds that all
  * is done, or was known already. Used by one thread, in a {@link SimulatedTakeover}.
  */
 final class SimulatedBroker {
 
     private static final RequestSource.Versions LATEST = (key, lowest) -> Optional.of(key.latestVersion());
 
-    /** A broker's answer to a state that it has already. */
+    /** A broker's error code for a state that it already has. */
     private static final short KNOWN = Errors.STALE_CONTROLLER_EPOCH.code();
 
     private final BrokerRegistration broker;
     private final RequestSource requests;
     private final Outbox outbox;
-    private final ControlResponseHandler answers;
+    private final ControlResponseHandler handler;
 
-    SimulatedBroker(BrokerRegistration broker, TermContext unanswered, int maxRequestBytes) {
+    SimulatedBroker(BrokerRegistration broker, TermContext context, int maxRequestBytes) {
         this.broker = broker;
         this.outbox = new Outbox(broker.id(), maxRequestBytes);
-        this.requests = new RequestSource(broker, unanswered, outbox);
-        this.answers = new ControlResponseHandler(unanswered.term(), broker, unanswered);
+        this.requests = new RequestSource(broker, context, outbox);
+        this.handler = new ControlResponseHandler(context.term(), broker, context);
     }
 
     BrokerRegistration registration() {
         return broker;
     }
 
-    /** Sends it its part of the announcements, and hands each request that this takes to the witness. */
-    void send(Announcements announcements, Consumer<Body> witness) {
+    /** Sends the broker its part of the announcements, and passes each request to {@code onRequest}. */
+    void send(Announcements announcements, Consumer<Body> onRequest) {
         outbox.add(announcements);
         for (var next = requests.next(LATEST, false); next.isPresent(); next = requests.next(LATEST, false)) {
             Body body = next.get().body();
             Outbox.Batch batch = next.get().batch();
-            send(body, witness);
+            send(body, onRequest);
             // No replica is stopped in a simulated takeover.
-            ApiMessage answer = batch instanceof Outbox.Batch.LeaderAndIsr states
+            ApiMessage response = batch instanceof Outbox.Batch.LeaderAndIsr states
                     ? accepted(states)
                     : new UpdateMetadataResponseData();
-            answer(batch, body.key(), answer, body.version());
+            response(batch, body.key(), response, body.version());
         }
     }
 
-    private static void send(Body body, Consumer<Body> witness) {
-        witness.accept(body);
+    private static void send(Body body, Consumer<Body> onRequest) {
+        onRequest.accept(body);
         RequestFrame frame = new RequestFrame(new RequestHeader(body.key(), body.version(), "simulated", 0), body);
         while (!frame.isEndOfInput()) {
             frame.readChunk(ByteBufAllocator.DEFAULT).release();
         }
     }
 
-    private void answer(Outbox.Batch batch, ApiKeys key, ApiMessage answer, short version) {
-        ByteBuffer bytes = MessageUtil.toByteBuffer(answer, version);
-        answers.take(batch, BrokerResponse.of(key, version, bytes));
+    private void response(Outbox.Batch batch, ApiKeys key, ApiMessage response, short version) {
+        ByteBuffer bytes = MessageUtil.toByteBuffer(response, version);
+        handler.take(batch, BrokerResponse.of(key, version, bytes));
     }
 
     private static LeaderAndIsrResponseData accepted(Outbox.Batch.LeaderAndIsr batch) {
-        LeaderAndIsrResponseData answer = new LeaderAndIsrResponseData();
+        LeaderAndIsrResponseData response = new LeaderAndIsrResponseData();
         int known = 0;
         for (TopicStates topic : batch.topics()) {
             List<LeaderAndIsrPartitionError> partitions = new ArrayList<>(topic.size());
@@ -86,11 +86,11 @@ final class SimulatedBroker {
                         .setPartitionIndex(number)
                         .setErrorCode(known++ % SimulatedTakeover.RARE == 0 ? KNOWN : Errors.NONE.code()));
             }
-            answer.topics()
+            response.topics()
                     .add(new LeaderAndIsrTopicError()
                             .setTopicId(ControlRequestBuilder.topicId(topic))
                             .setPartitionErrors(partitions));
         }
-        return answer;
+        return response;
     }
 }

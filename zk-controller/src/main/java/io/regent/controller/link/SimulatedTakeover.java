@@ -40,12 +40,11 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Simulates that this node takes over a cluster whose controller has died, that one more of its brokers dies and returns, and what
- * clients and brokers ask of a controller most, so that the JVM has compiled that code before a real cluster needs it for the
- * first time.
+ * Simulates a takeover from a dead controller, a broker's failure and return, and the most frequent requests, so that the JIT has
+ * compiled that code before a real cluster needs it.
  *
- * <p>It decides, encodes what ZooKeeper would hold, writes the requests to the brokers that are left, and reads their answers.
- * Nothing of it reaches ZooKeeper, a connection or a metric, nor the log above DEBUG. One thread.
+ * <p>It decides, encodes what ZooKeeper would hold, writes the requests to the brokers that are left, and reads their responses.
+ * It touches no ZooKeeper session, connection or metric, and logs at DEBUG at most. One thread.
  */
 public final class SimulatedTakeover {
 
@@ -56,8 +55,8 @@ public final class SimulatedTakeover {
     private static final long SCATTER = 0x9E3779B97F4A7C15L;
 
     /**
-     * What happens once in a thousand times in a real cluster happens so often here, lest the compiler leave it out; or wait for it,
-     * as it does with code that the archive has from a run in which it happened.
+     * Rare branches are taken once in this many partitions, so that the JIT compiles them too. Otherwise it omits them or, if the
+     * class archive's profile has them, postpones compiling until they are taken.
      */
     static final int RARE = 100;
 
@@ -66,9 +65,9 @@ public final class SimulatedTakeover {
     private final Consumer<List<Write>> store;
 
     /**
-     * @param controller how this node would rule
-     * @param link how it would send requests to brokers
-     * @param store takes what would be written to ZooKeeper in one commit
+     * @param controller this node's controller settings
+     * @param link its settings for requests to brokers
+     * @param store receives the writes of each commit
      */
     public SimulatedTakeover(ControllerSettings controller, LinkSettings link, Consumer<List<Write>> store) {
         this.controller = controller;
@@ -76,19 +75,19 @@ public final class SimulatedTakeover {
         this.store = store;
     }
 
-    /** A cluster that does not exist, of which one broker, the one with the highest id, has died. At least three brokers. */
+    /** A simulated cluster whose broker with the highest id has died. At least three brokers. */
     public record Cluster(int brokers, int topics, int partitionsPerTopic) {
 
         private ClusterImage image(String listener) {
-            List<BrokerRegistration> living = new ArrayList<>();
+            List<BrokerRegistration> live = new ArrayList<>();
             for (int id = 1; id < brokers; id++) {
-                living.add(broker(id, id, listener));
+                live.add(broker(id, id, listener));
             }
             List<TopicImage> made = new ArrayList<>();
             for (int number = 0; number < topics; number++) {
                 made.add(topic(number));
             }
-            return ClusterImage.of(living, made, Set.of());
+            return ClusterImage.of(live, made, Set.of());
         }
 
         private static BrokerRegistration broker(int id, long epoch, String listener) {
@@ -108,7 +107,7 @@ public final class SimulatedTakeover {
                 int rare = (number * partitionsPerTopic + partition) % RARE;
                 LeaderRecovery recovery = rare == 0 ? LeaderRecovery.RECOVERING : LeaderRecovery.RECOVERED;
                 assignments[partition] = Assignment.of(replicas);
-                // Where the dead broker alone was in sync, the question is whether another one may lead all the same.
+                // Leave only the dead broker in the ISR, to exercise the check for an unclean election.
                 states[partition] = rare == 1 && replicas.contains(brokers)
                         ? new PartitionState(brokers, 0, Replicas.of(brokers), recovery, 0, 0)
                         : new PartitionState(ids[0], 0, replicas, recovery, 0, 0);
@@ -116,71 +115,71 @@ public final class SimulatedTakeover {
             return TopicImage.of("simulated-" + number, scattered(number), Map.of(), 0, assignments, states);
         }
 
-        /** Real ids are random: of counted ones no two would ever fall into one bucket of a hash table. */
+        /** Scatters ids like real ones. Sequential ids would never collide in a hash table. */
         private static TopicId scattered(int number) {
             return new TopicId(SCATTER * (number + 1), number);
         }
     }
 
-    /** All of it, once; each request that brokers would be sent is handed to the witness. */
-    public void run(Cluster cluster, int epoch, Consumer<Body> witness) {
-        new Scene(cluster, epoch, witness).run();
+    /** Runs the simulation once, and passes each request for a broker to {@code onRequest}. */
+    public void run(Cluster cluster, int epoch, Consumer<Body> onRequest) {
+        new Run(cluster, epoch, onRequest).run();
     }
 
-    private final class Scene {
+    private final class Run {
         private final Cluster cluster;
         private final int epoch;
         private final Controller core;
-        private final TermContext unanswered;
-        private final Consumer<Body> witness;
-        private final Deque<Event> answers = new ArrayDeque<>();
+        private final TermContext context;
+        private final Consumer<Body> onRequest;
+        private final Deque<Event> responses = new ArrayDeque<>();
         private final List<SimulatedBroker> brokers = new ArrayList<>();
         private ClusterImage image = ClusterImage.EMPTY;
 
-        Scene(Cluster cluster, int epoch, Consumer<Body> witness) {
+        Run(Cluster cluster, int epoch, Consumer<Body> onRequest) {
             Term term = new Term(link.nodeId(), epoch, epoch);
             this.cluster = cluster;
             this.epoch = epoch;
-            this.unanswered = new TermContext(term, link, this::onLinkEvent);
+            this.context = new TermContext(term, link, this::onLinkEvent);
             this.core = new Controller(controller, term, OptionalInt.empty());
-            this.witness = witness;
+            this.onRequest = onRequest;
         }
 
         private void onLinkEvent(LinkEvent event) {
-            if (event instanceof LinkEvent.Answered answered) {
-                answers.add(answered.answer());
+            if (event instanceof LinkEvent.ResponseReceived responded) {
+                responses.add(responded.response());
             }
         }
 
         void run() {
             ClusterImage found = cluster.image(link.listenerName());
-            found.brokers().values().forEach(this::lives);
-            happens(new Event.ClusterLoaded(found, new TreeMap<>()));
+            found.brokers().values().forEach(this::addBroker);
+            process(new Event.ClusterLoaded(found, new TreeMap<>()));
             int victim = cluster.brokers() - 1;
             brokers.removeIf(broker -> broker.registration().id() == victim);
-            brokersAreObserved();
-            starts(victim);
-            catchesUp(victim);
-            starts(cluster.brokers() + 1);
-            topicIsCreated();
+            observeBrokers();
+            startBroker(victim);
+            rejoinIsr(victim);
+            startBroker(cluster.brokers() + 1);
+            createTopic();
         }
 
-        private void lives(BrokerRegistration broker) {
-            brokers.add(new SimulatedBroker(broker, unanswered, link.maxRequestBytes()));
+        private void addBroker(BrokerRegistration broker) {
+            brokers.add(new SimulatedBroker(broker, context, link.maxRequestBytes()));
         }
 
-        private void starts(int brokerId) {
-            lives(Cluster.broker(brokerId, cluster.brokers() + brokerId, link.listenerName()));
-            brokersAreObserved();
+        private void startBroker(int brokerId) {
+            addBroker(Cluster.broker(brokerId, cluster.brokers() + brokerId, link.listenerName()));
+            observeBrokers();
         }
 
-        private void brokersAreObserved() {
-            happens(new Event.BrokersObserved(
+        private void observeBrokers() {
+            process(new Event.BrokersObserved(
                     brokers.stream().map(SimulatedBroker::registration).toList()));
         }
 
-        /** In one partition, whose leader asks to have it in the ISR again. */
-        private void catchesUp(int brokerId) {
+        /** Has the leader of one partition add the broker to the ISR again. */
+        private void rejoinIsr(int brokerId) {
             TopicImage topic = image.topics().iterator().next();
             for (int number = 0; number < topic.partitionCount(); number++) {
                 PartitionState state = topic.state(number);
@@ -195,7 +194,7 @@ public final class SimulatedTakeover {
                             state.isr().union(Replicas.of(brokerId)),
                             state.recovery(),
                             Map.of(brokerId, epochOf(brokerId)));
-                    happens(new ControllerRequests.AlterPartition(
+                    process(new ControllerRequests.AlterPartition(
                             state.leader(), epochOf(state.leader()), List.of(change)));
                     return;
                 }
@@ -206,7 +205,7 @@ public final class SimulatedTakeover {
             return image.broker(brokerId).orElseThrow().epoch();
         }
 
-        private void topicIsCreated() {
+        private void createTopic() {
             ControllerRequests.NewTopic topic = new ControllerRequests.NewTopic(
                     "simulated",
                     1,
@@ -215,13 +214,13 @@ public final class SimulatedTakeover {
                     Map.of(),
                     Outcome.OK,
                     new ControllerRequests.RandomValues(new TopicId(2, epoch), epoch));
-            happens(new ControllerRequests.CreateTopics(List.of(topic), false));
+            process(new ControllerRequests.CreateTopics(List.of(topic), false));
         }
 
-        private void happens(Event event) {
+        private void process(Event event) {
             decide(event);
-            while (!answers.isEmpty()) {
-                decide(answers.remove());
+            while (!responses.isEmpty()) {
+                decide(responses.remove());
             }
         }
 
@@ -233,7 +232,7 @@ public final class SimulatedTakeover {
             while (commits.hasNext()) {
                 Commit commit = commits.next();
                 store.accept(commit.writes());
-                brokers.forEach(broker -> broker.send(commit.announcements(), witness));
+                brokers.forEach(broker -> broker.send(commit.announcements(), onRequest));
             }
         }
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Counts the unanswered announcements of one term over all channels, and reports when there are none left. Also holds what else the
- * channels share: the term, its request builder, its encoded metadata and its deleted topics. Any thread.
+ * What the channels of one term share: the request builder, the encoded metadata, the deleted topics, and the count of
+ * unacknowledged announcements, which is reported when it reaches zero. Any thread.
  */
 final class TermContext {
 
@@ -50,7 +50,7 @@ final class TermContext {
         open.incrementAndGet();
     }
 
-    /** Whether more than this many announcements are unanswered. */
+    /** Whether more than this many announcements are unacknowledged. */
     boolean hasMoreThan(int count) {
         return open.get() > count;
     }
@@ -58,7 +58,7 @@ final class TermContext {
     void done(int count) {
         if (count > 0 && open.addAndGet(-count) == 0) {
             metadata.clear();
-            listener.accept(new LinkEvent.AllAnswered(term.epoch()));
+            listener.accept(new LinkEvent.AllAcknowledged(term.epoch()));
         }
     }
 }

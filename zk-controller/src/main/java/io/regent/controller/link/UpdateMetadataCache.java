@@ -38,7 +38,7 @@ final class UpdateMetadataCache {
         return Body.of(ApiKeys.UPDATE_METADATA, version, List.of(head, tail(batch, version)));
     }
 
-    /** Discards the kept requests. Called when all brokers have answered, as the next request will be a different one. */
+    /** Discards the kept requests. Called when all brokers have responded, as the next request will be a different one. */
     synchronized void clear() {
         written.clear();
     }

@@ -44,7 +44,7 @@ final class AbandonedPartitions {
         ImageEditor editor = loaded.edit();
         reasons.forEach((partition, reason) -> {
             LOG.error(
-                    "[{}] partition {} is left as it is until this node restarts, as an earlier decision was invalid: {}",
+                    "[{}] partition {} is not managed until this node restarts, because a decision on it was invalid: {}",
                     term,
                     partition,
                     reason.violation());

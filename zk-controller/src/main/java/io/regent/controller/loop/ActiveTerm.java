@@ -70,7 +70,7 @@ final class ActiveTerm {
 
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     /** The clients' futures by request number. */
-    private final SortedMap<Long, CompletableFuture<ControllerResponse>> unanswered = new TreeMap<>();
+    private final SortedMap<Long, CompletableFuture<ControllerResponse>> pendingResponses = new TreeMap<>();
 
     /** The responses to ElectLeaders that wait for comparisons of logs, by request number. */
     private final SortedMap<Long, PendingElections> elections = new TreeMap<>();
@@ -171,11 +171,11 @@ final class ActiveTerm {
     void submit(Event.Request request, CompletableFuture<ControllerResponse> response) {
         if (waitingRequests == MAX_WAITING_REQUESTS) {
             response.completeExceptionally(new NotControllerException(
-                    "controller " + term.controllerId() + " has " + waitingRequests + " requests waiting; try again"));
+                    "controller " + term.controllerId() + " has " + waitingRequests + " requests queued; retry later"));
             return;
         }
         waitingRequests++;
-        unanswered.put(nextRequest, response);
+        pendingResponses.put(nextRequest, response);
         waiting.add(new Waiting(request, nextRequest++, ports.timers().nowMs()));
     }
 
@@ -247,10 +247,10 @@ final class ActiveTerm {
         if (touched.size() >= MANY_PARTITIONS) {
             ports.store().expectWrites(term, touched.size());
         }
-        commits.add(core.commits(decision), afterAllBefore, chunks -> {
+        commits.add(core.commits(decision), afterAllBefore, commitCount -> {
             created.forEach(topicsBeingCreated::remove);
             uncommitted.remove();
-            durable(event, decision, chunks);
+            durable(event, decision, commitCount);
         });
     }
 
@@ -269,7 +269,7 @@ final class ActiveTerm {
             }
             return decision;
         } catch (RuntimeException e) {
-            CompletableFuture<ControllerResponse> client = unanswered.remove(next.request());
+            CompletableFuture<ControllerResponse> client = pendingResponses.remove(next.request());
             if (client != null) {
                 client.completeExceptionally(e);
             }
@@ -303,7 +303,7 @@ final class ActiveTerm {
 
     /**
      * Whether the client will not retry. A leader does not request an ISR again that was refused, for example for a topic that this
-     * controller does not know. So before such an answer the term must be confirmed: a deposed controller could give a wrong one.
+     * controller does not know. So before such a response the term must be confirmed: a replaced controller could give a wrong one.
      */
     private static boolean isFinalRefusal(ControllerResponse response) {
         return response instanceof ControllerResponse.PartitionsAltered altered
@@ -311,8 +311,8 @@ final class ActiveTerm {
                         .anyMatch(each -> !each.outcome().isOk());
     }
 
-    private void durable(Waiting event, Decision decision, int chunks) {
-        observer.durable(decision, chunks);
+    private void durable(Waiting event, Decision decision, int commitCount) {
+        observer.durable(decision, commitCount);
         decision.followUps().queries().forEach(query -> ports.link().query(term, query));
         decision.followUps()
                 .timeoutTick()
@@ -323,19 +323,19 @@ final class ActiveTerm {
         }
         elections.entrySet().removeIf(each -> {
             Optional<ControllerResponse> response = each.getValue().responseIn(decision.image());
-            response.ifPresent(done -> unanswered.remove(each.getKey()).complete(done));
+            response.ifPresent(done -> pendingResponses.remove(each.getKey()).complete(done));
             return response.isPresent();
         });
     }
 
     private void respond(Waiting event, Decision decision) {
-        CompletableFuture<ControllerResponse> response = unanswered.remove(event.request());
+        CompletableFuture<ControllerResponse> response = pendingResponses.remove(event.request());
         if (response != null) {
             decision.response()
                     .ifPresentOrElse(
                             response::complete,
                             () -> response.completeExceptionally(
-                                    new IllegalStateException(event.event() + " was decided on without an answer")));
+                                    new IllegalStateException(event.event() + " was handled without a response")));
         }
     }
 
@@ -350,8 +350,8 @@ final class ActiveTerm {
         if (refusingEpoch.add(brokerId)) {
             commits.confirmTerm(() -> {
                 LOG.error(
-                        "[{}] broker {} has heard of a controller epoch above {}, which is the highest there is in"
-                                + " ZooKeeper, and obeys no controller below it until it is restarted",
+                        "[{}] broker {} has seen a controller epoch above ZooKeeper's ({}) and rejects this controller."
+                                + " Restart that broker.",
                         term,
                         brokerId,
                         term.epoch());
@@ -372,12 +372,12 @@ final class ActiveTerm {
     /** Ends the term: waiting clients are sent to the next controller, and nothing more is announced. */
     void end(String reason) {
         ports.link().endTerm();
-        List<CompletableFuture<ControllerResponse>> left = new ArrayList<>(unanswered.values());
-        unanswered.clear();
+        List<CompletableFuture<ControllerResponse>> left = new ArrayList<>(pendingResponses.values());
+        pendingResponses.clear();
         elections.clear();
         waiting.clear();
-        NotControllerException ended = new NotControllerException(
-                "broker " + term.controllerId() + " is not the controller any more: " + reason);
+        NotControllerException ended =
+                new NotControllerException("broker " + term.controllerId() + " is no longer the controller: " + reason);
         left.forEach(response -> response.completeExceptionally(ended));
         while (stateChangeLog.hasMore()) {
             stateChangeLog.writeSome();

@@ -91,7 +91,7 @@ final class BrokerReachability {
                 .map(Endpoint::listener)
                 .collect(Collectors.toCollection(TreeSet::new));
         return "it cannot reach " + count(PeerWatch.ConnectionState.FAILED) + " of " + registered.size()
-                + " brokers on the listener that its inter.broker.listener.name names; they have the listeners "
+                + " brokers on the listener named by its inter.broker.listener.name; their listeners are "
                 + String.join(", ", listeners);
     }
 }

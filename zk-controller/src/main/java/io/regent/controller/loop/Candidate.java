@@ -1,12 +1,12 @@
 package io.regent.controller.loop;
 
-import org.apache.kafka.common.utils.ExponentialBackoff;
 import io.regent.controller.Term;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.StoreEvent;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -176,7 +176,7 @@ final class Candidate {
         }
     }
 
-    /** Winning an election is no response to the witnesses. Regent's nodes resign by themselves, but Apache Kafka's do not. */
+    /** Winning an election does not clear the witnesses' reports. Regent's nodes resign by themselves, but Apache Kafka's do not. */
     private void replaceLaterIfSilent(int epoch) {
         controllerId().ifPresent(id -> {
             if (silentNodes.verdict(id).isPresent()) {
@@ -189,7 +189,7 @@ final class Candidate {
 
     void electionFailed(String reason) {
         if (phase.is(Phase.CANDIDATE)) {
-            LOG.warn("[Controller id={}] the election failed: {}", settings.nodeId(), reason);
+            LOG.warn("[Controller id={}] the election failed and will be retried: {}", settings.nodeId(), reason);
             runAfterBackoff();
         }
     }
@@ -264,7 +264,7 @@ final class Candidate {
         if (settings.candidacy() == Candidacy.NEVER || silentNodes.isThisNodeSuspected()) {
             removeIfController(dead, epoch);
         } else if (isFollowed(dead)) {
-            timeline.deposes(dead);
+            timeline.replacesController(dead);
             peers.controllerRemoved(dead, epoch);
             startElection(() -> ports.store().replaceDeadController(dead.brokerId()));
         }
@@ -273,7 +273,7 @@ final class Candidate {
     /** Deletes {@code /controller} if the dead node is the controller, so that any node can be elected. */
     private void removeIfController(PeerWatch.Dead dead, int epoch) {
         if (isFollowed(dead)) {
-            timeline.deposes(dead);
+            timeline.replacesController(dead);
             peers.controllerRemoved(dead, epoch);
             ports.store().removeDeadController(dead.brokerId());
         }

@@ -55,8 +55,8 @@ final class CommitQueue {
     /** The commits of the last decision that are still to be written. */
     private PeekingIterator<Commit> unwritten = Iterators.peekingIterator(Collections.emptyIterator());
 
-    private IntConsumer whenDurable = chunks -> {};
-    private int chunks;
+    private IntConsumer whenDurable = count -> {};
+    private int commitCount;
     private boolean writing;
     /** How many writes the entries contain. */
     private int writesWaiting;
@@ -128,7 +128,7 @@ final class CommitQueue {
         decidedMs = timers.nowMs();
         afterAllBefore = unwritten.hasNext() && (afterAll || unwritten.peek().afterAllBefore());
         whenDurable = thenDurable;
-        chunks = 0;
+        commitCount = 0;
         writing = true;
     }
 
@@ -137,7 +137,7 @@ final class CommitQueue {
         afterAllBefore = false;
         if (unwritten.hasNext()) {
             Commit commit = unwritten.next();
-            chunks++;
+            commitCount++;
             int writes = commit.writes().size();
             Entry entry = new Entry(nextTicket++, () -> announcer.accept(commit.announcements()), writes, writes == 0);
             entries.add(entry);
@@ -153,7 +153,7 @@ final class CommitQueue {
         } else {
             writing = false;
             IntConsumer then = whenDurable;
-            int count = chunks;
+            int count = commitCount;
             entries.add(new Entry(nextTicket++, () -> then.accept(count), 0, true));
         }
         release();
@@ -161,7 +161,7 @@ final class CommitQueue {
 
     /**
      * Verifies that the term is current before anything added later is released. Writes verify it by themselves, but a response
-     * without writes could otherwise come from a deposed controller that does not know it yet.
+     * without writes could otherwise come from a replaced controller that does not know it yet.
      */
     void confirmTerm(Runnable thenDo) {
         Entry entry = new Entry(nextTicket++, thenDo, 0, false);

@@ -84,12 +84,18 @@ public final class ControllerLoop {
     /**
      * @param wakeUp called, from any thread, when there is input for the next {@link #turn}
      */
-    public ControllerLoop(NodeSettings settings, LoopPorts ports, ControllerMetrics metrics, TermHistory history, Runnable wakeUp) {
+    public ControllerLoop(
+            NodeSettings settings, LoopPorts ports, ControllerMetrics metrics, TermHistory history, Runnable wakeUp) {
         this(settings, ports, metrics, history, wakeUp, term -> Core.of(settings.newController(term)));
     }
 
     ControllerLoop(
-            NodeSettings settings, LoopPorts ports, ControllerMetrics metrics, TermHistory history, Runnable wakeUp, Core.Factory cores) {
+            NodeSettings settings,
+            LoopPorts ports,
+            ControllerMetrics metrics,
+            TermHistory history,
+            Runnable wakeUp,
+            Core.Factory cores) {
         this.settings = settings;
         this.ports = ports;
         this.wakeUp = wakeUp;
@@ -188,7 +194,7 @@ public final class ControllerLoop {
 
     /** Called by the owner when a turn has thrown. Ends the term, since its state may be inconsistent. */
     void failed(Throwable cause) {
-        String reason = "a turn failed: " + cause;
+        String reason = "the event loop failed: " + cause;
         if (activeTerm != null) {
             resignAndRunAgain(reason);
         } else {
@@ -202,15 +208,15 @@ public final class ControllerLoop {
             activeTerm.step();
         } catch (InvalidDecisionException e) {
             LOG.error(
-                    "[{}] invalid decision, of which nothing is written or sent: {}",
+                    "[{}] discarding an invalid decision; nothing was written or sent: {}",
                     activeTerm.term(),
                     e.getMessage());
             metrics.decidedInvalidly();
             abandoned.add(activeTerm.image(), e);
-            resignAndRunAgain("an invalid decision");
+            resignAndRunAgain("a decision was invalid");
         } catch (RuntimeException e) {
-            LOG.error("[{}] a decision failed", activeTerm.term(), e);
-            resignAndRunAgain("a decision failed: " + e);
+            LOG.error("[{}] failed to process an event; resigning", activeTerm.term(), e);
+            resignAndRunAgain("failed to process an event: " + e);
         }
     }
 
@@ -222,7 +228,7 @@ public final class ControllerLoop {
             case Inbound.FromPeerWatch(PeerWatch.Report report) -> peerReport(report);
             case Inbound.TimerFired timer -> phase.timerFired(timer);
             case Inbound.Close close -> {
-                leave("the broker shuts down");
+                leave("the broker is shutting down");
                 close.done().complete(null);
             }
         }
@@ -259,11 +265,11 @@ public final class ControllerLoop {
             return;
         }
         switch (event) {
-            case LinkEvent.Answered answered -> activeTerm.add(answered.answer());
+            case LinkEvent.ResponseReceived responded -> activeTerm.add(responded.response());
             case LinkEvent.StaleControllerEpoch refused ->
                 activeTerm.epochRefusedBy(
                         refused.brokerId(), () -> phase.afterInAnyPhase(0, this::raiseEpochIfMostRefuse));
-            case LinkEvent.AllAnswered all -> clock.allAnswered();
+            case LinkEvent.AllAcknowledged all -> clock.allAcknowledged();
         }
     }
 
@@ -274,7 +280,7 @@ public final class ControllerLoop {
         if (activeTerm != null
                 && 2 * activeTerm.brokersRefusingEpoch() > peers.live().size()
                 && raises.tryAcquire(ports.timers().nowMs())) {
-            renewTerm("most brokers have heard of a higher controller epoch");
+            renewTerm("most brokers have seen a higher controller epoch");
         }
     }
 
@@ -323,7 +329,7 @@ public final class ControllerLoop {
             when isCurrent(failed.term()) -> resignAndRunAgain("a commit failed: " + failed.reason());
             case StoreEvent.CommitCollided collided
             when isCurrent(collided.term()) ->
-                renewTerm("a commit collided with another client's write: " + collided.reason());
+                renewTerm("a commit conflicted with another client's write: " + collided.reason());
             // The rest is about a term that is over.
             case StoreEvent.ImageStale late -> {}
             case StoreEvent.Committed late -> {}
@@ -381,7 +387,7 @@ public final class ControllerLoop {
         @Override
         public void revived(int brokerId, String reason) {
             if (activeTerm != null && !peers.isSuspected(brokerId)) {
-                timeline.countsAsAliveAgain(activeTerm.term(), brokerId, reason);
+                timeline.noLongerSuspected(activeTerm.term(), brokerId, reason);
             }
             liveBrokersMayHaveChanged();
         }
@@ -436,7 +442,7 @@ public final class ControllerLoop {
         }
         phase.enter(Phase.ACTIVE);
         for (String unreadable : loaded.unreadable()) {
-            LOG.error("[{}] {}; it is ignored until it is repaired", loaded.term(), unreadable);
+            LOG.error("[{}] {}. The controller ignores it until it is repaired.", loaded.term(), unreadable);
         }
         ClusterImage image = peers.withSuspicions(loaded.image());
         clock.loaded(image);
@@ -474,7 +480,7 @@ public final class ControllerLoop {
     private void controllerObserved(StoreEvent.ControllerObserved observed) {
         candidate.controllerObserved(observed, status.knownEpoch());
         if (activeTerm != null && !observed.ours()) {
-            resignAndRunAgain(observed.exists() ? "/controller is another's" : "/controller is gone");
+            resignAndRunAgain(observed.exists() ? "another node holds /controller" : "/controller was deleted");
         }
     }
 
@@ -484,7 +490,7 @@ public final class ControllerLoop {
             // The last election may have failed because the epoch could not be parsed, and it may be repaired now.
             candidate.runForController();
         } else if (activeTerm != null && epoch != activeTerm.term().epoch()) {
-            resignAndRunAgain("/controller_epoch holds " + epoch);
+            resignAndRunAgain("/controller_epoch changed to " + epoch);
         }
     }
 

@@ -158,7 +158,7 @@ public final class ControllerMetrics implements AutoCloseable {
             case ControllerRequests.CreatePartitions request -> 3;
             case Event.DeletionsObserved observed -> 4;
             case ControllerRequests.DeleteTopics request -> 4;
-            case Event.StopReplicaAnswered answered -> 4;
+            case Event.StopReplicaResponseReceived responded -> 4;
             case Event.ReassignmentsObserved observed -> 5;
             case ControllerRequests.AlterReassignments request -> 5;
             case ControllerRequests.ListReassignments request -> 15;
@@ -171,14 +171,14 @@ public final class ControllerMetrics implements AutoCloseable {
             case Event.FeaturesObserved observed -> 17;
             // Kafka has no state for these.
             case Event.ProducerIdsObserved ids -> 0;
-            case Event.LogEndsAnswered answered -> 0;
-            case Event.SettingsAnswered answered -> 0;
+            case Event.LogEndsReceived responded -> 0;
+            case Event.SettingsReceived responded -> 0;
             case Event.ComparisonsTimedOut timedOut -> 0;
             case ControllerRequests.AllocateProducerIds request -> 0;
             case ControllerRequests.ElectLeaders request -> 7;
             case ControllerRequests.Shutdown request -> 8;
             case ControllerRequests.AlterPartition request -> 9;
-            case Event.LeaderAndIsrAnswered answered -> 10;
+            case Event.LeaderAndIsrResponseReceived responded -> 10;
         };
     }
 

@@ -8,7 +8,6 @@ import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.Timers;
 import io.regent.controller.threads.EssentialThreads;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -41,7 +40,8 @@ public final class ControllerNode implements AutoCloseable {
     private final ScheduledThreadPoolExecutor clock;
     private final Thread thread;
 
-    private final TermHistory history = new TermHistory(System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    private final TermHistory history =
+            new TermHistory(System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
     private volatile boolean closed;
 
@@ -82,7 +82,7 @@ public final class ControllerNode implements AutoCloseable {
             task.run();
         } catch (Throwable e) {
             EssentialThreads.taskFailed(e);
-            LOG.error("A timer of the controller failed", e);
+            LOG.error("A controller timer task failed", e);
         }
     }
 
@@ -157,7 +157,7 @@ public final class ControllerNode implements AutoCloseable {
             } catch (Throwable e) {
                 // Also errors: if the thread ended, this node would keep /controller without an active controller
                 // (KAFKA-13407).
-                LOG.error("A turn of the controller's loop failed", e);
+                LOG.error("The controller's event loop failed; resigning if this node is the active controller", e);
                 more = true;
                 giveUpTerm(e);
             }
@@ -169,7 +169,7 @@ public final class ControllerNode implements AutoCloseable {
             loop.failed(cause);
         } catch (Throwable e) {
             EssentialThreads.taskFailed(e);
-            LOG.error("The term could not be ended cleanly", e);
+            LOG.error("The controller failed to resign cleanly", e);
         }
     }
 
@@ -183,7 +183,7 @@ public final class ControllerNode implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("The controller's loop did not end in time");
+            LOG.warn("The controller's event loop did not stop within {} ms; continuing the shutdown", CLOSE_WAIT_MS);
         }
         closed = true;
         clock.shutdownNow();

@@ -25,7 +25,7 @@ final class DeathReports {
         /** The node is dead. */
         void died(PeerWatch.Dead dead);
 
-        /** The broker is not considered dead any more. */
+        /** The broker is no longer suspected. */
         void revived(int brokerId, String reason);
     }
 
@@ -53,7 +53,7 @@ final class DeathReports {
     void revived(PeerWatch.Revived revived) {
         unconfirmed.remove(revived.brokerId());
         peers.revived(revived);
-        listener.revived(revived.brokerId(), "it answers");
+        listener.revived(revived.brokerId(), "it is responding");
     }
 
     private void check(PeerWatch.Dead dead, long reportedMs) {

@@ -36,6 +36,6 @@ final class InvalidDecisionException extends RuntimeException {
                         .map(each -> "partition " + each.getKey() + ": " + each.getValue())
                         .collect(Collectors.joining("; "))
                 + (unnamed > 0 ? "; and " + unnamed + " more partitions" : "")
-                + "; decided on " + Ascii.truncate(event.toString(), MAX_EVENT_CHARS, "...");
+                + "; event: " + Ascii.truncate(event.toString(), MAX_EVENT_CHARS, "...");
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param electedMs when it was elected
  * @param stagesMs how long each stage of the takeover took, in the order of the stages: elected, loaded, decided, committed,
- *     announced. Those that it has not come to are missing
+ *     announced. Stages that it has not reached are missing
  */
 public record PastTerm(int epoch, long electedMs, Map<String, Long> stagesMs) {
     public PastTerm {

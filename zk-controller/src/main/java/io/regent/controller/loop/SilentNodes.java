@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * Decides together with the other nodes whether a node is silent. Used by the loop only.
  *
  * <p>Each node reports to ZooKeeper which nodes do not respond to it. A node that is silent to most others is not the controller. It
- * also loses its leaders, unless it might continue to acknowledge writes behind a cut.
+ * also loses its leaders, unless it might continue to acknowledge writes behind a network partition.
  */
 final class SilentNodes {
 
@@ -26,7 +26,7 @@ final class SilentNodes {
         /** The node is silent and must not be the controller, but its session decides on its leaders. */
         void unreachable(PeerWatch.Dead dead);
 
-        /** The node is not suspected for its silence any more. */
+        /** The node is no longer suspected for its silence. */
         void revived(int brokerId, String reason);
 
         /** The verdict against this node itself has begun or ended. */
@@ -112,7 +112,7 @@ final class SilentNodes {
         Set<Integer> witnesses = reports.verdict(node.id(), before == null ? Set.of() : before.witnesses());
         if (witnesses.isEmpty()) {
             if (peers.silenceEnded(node.id())) {
-                listener.revived(node.id(), "the witnesses get responses from it");
+                listener.revived(node.id(), "the other nodes get responses from it");
             }
             return;
         }
@@ -120,7 +120,7 @@ final class SilentNodes {
                 node.id(),
                 node.epoch(),
                 PeerWatch.Sign.SILENCE,
-                "it answers none of the nodes " + new TreeSet<>(witnesses));
+                "it does not respond to nodes " + new TreeSet<>(witnesses));
         verdicts.put(node.id(), new Verdict(dead, witnesses));
         if (peers.isSuspectedForSilence(node.id())) {
             return;
@@ -133,7 +133,7 @@ final class SilentNodes {
         }
     }
 
-    /** A broker that hangs finds the request that ends its leadership when it resumes. One behind a cut never gets it. */
+    /** A broker that hangs finds the request that ends its leadership when it resumes. One behind a network partition never gets it. */
     private boolean mayLoseLeaders(BrokerRegistration node) {
         return node.fencesItself()
                 || settings.unsafeFailover()

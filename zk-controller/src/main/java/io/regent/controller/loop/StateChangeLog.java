@@ -39,7 +39,10 @@ final class StateChangeLog {
     /** Queues the changes of a decision. */
     void add(Decision decision) {
         if (LOG.isInfoEnabled()) {
-            decision.delta().before().reassignmentOrders().ifPresent(orders -> writeSettled(term, decision, orders));
+            decision.delta()
+                    .before()
+                    .requestedReassignments()
+                    .ifPresent(orders -> writeSettled(term, decision, orders));
             if (!decision.changes().isEmpty()) {
                 waiting.add(decision);
             }
@@ -84,11 +87,11 @@ final class StateChangeLog {
 
     private static void writeSettled(Term term, Decision decision, SortedMap<PartitionId, Replicas> before) {
         ClusterImage after = decision.image();
-        SortedMap<PartitionId, Replicas> left = after.reassignmentOrders().orElse(Collections.emptySortedMap());
+        SortedMap<PartitionId, Replicas> left = after.requestedReassignments().orElse(Collections.emptySortedMap());
         before.forEach((partition, target) -> {
             if (!target.equals(left.get(partition))) {
                 LOG.info(
-                        "[{}] partition {}: the order to reassign it to {} is dropped, its replicas are {}",
+                        "[{}] partition {}: dropped the requested reassignment to {}; its replicas are {}",
                         term,
                         partition,
                         target,

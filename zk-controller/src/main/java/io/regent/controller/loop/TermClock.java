@@ -87,10 +87,10 @@ final class TermClock implements TermObserver {
     }
 
     @Override
-    public void durable(Decision decision, int chunks) {
+    public void durable(Decision decision, int commits) {
         long sinceMs = decidedMs.remove();
         if (isLogged(decision)) {
-            timeline.committed(term, chunks, timers.nowMs() - sinceMs);
+            timeline.committed(term, commits, timers.nowMs() - sinceMs);
             history.reached("committed", timers.nowMs() - sinceMs);
         }
         if (decision.beginsTerm()) {
@@ -100,8 +100,8 @@ final class TermClock implements TermObserver {
         }
     }
 
-    /** All brokers have answered everything announced so far. Only the first time in a term is logged. */
-    void allAnswered() {
+    /** All brokers have acknowledged everything announced so far. Only the first time in a term is logged. */
+    void allAcknowledged() {
         if (firstAnnouncementPending) {
             firstAnnouncementPending = false;
             timeline.announced(term, brokers, timers.nowMs() - announcingMs);

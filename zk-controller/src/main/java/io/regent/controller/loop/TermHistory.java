@@ -1,7 +1,6 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.Timers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -20,5 +20,5 @@ interface TermObserver {
     void worked(long nanos, boolean more);
 
     /** The decision and all earlier ones are durable, and their announcements are on their way to the brokers. */
-    void durable(Decision decision, int chunks);
+    void durable(Decision decision, int commits);
 }

@@ -10,14 +10,14 @@ import org.slf4j.LoggerFactory;
  * Logs the stages of each term, one line a stage with its duration.
  *
  * <pre>
- * [Controller id=2] deposes broker 1, which is dead: ...
- * [Controller id=2] vacant: /controller is gone (was broker 1)
+ * [Controller id=2] controller 1 is suspected; replacing it: ...
+ * [Controller id=2] no active controller: /controller was deleted (was broker 1)
  * [Controller id=2 epoch=5] elected in 3 ms
  * [Controller id=2 epoch=5] loaded 12 topics with 60 partitions and 3 brokers in 5 ms
  * [Controller id=2 epoch=5] decided 20 changes in 1 ms
- * [Controller id=2 epoch=5] committed 2 chunks in 4 ms
+ * [Controller id=2 epoch=5] wrote 2 commits to ZooKeeper in 4 ms
  * [Controller id=2 epoch=5] announced to 3 brokers in 18 ms
- * [Controller id=2 epoch=5] reads the cluster again and stays the controller under the next epoch: ...
+ * [Controller id=2 epoch=5] reloading the cluster state and continuing under the next controller epoch: ...
  * [Controller id=2 epoch=6] resigned: ...
  * </pre>
  *
@@ -33,35 +33,47 @@ public final class TermTimeline {
         this.nodeId = nodeId;
     }
 
-    void deposes(PeerWatch.Dead dead) {
-        LOG.warn("[Controller id={}] deposes broker {}, which is dead: {}", nodeId, dead.brokerId(), dead.evidence());
+    void replacesController(PeerWatch.Dead dead) {
+        LOG.warn(
+                "[Controller id={}] controller {} is suspected; replacing it: {}",
+                nodeId,
+                dead.brokerId(),
+                dead.evidence());
     }
 
     void replacesLeaders(Term term, PeerWatch.Dead dead) {
-        LOG.warn("[{}] elects new leaders for broker {}, which is dead: {}", term, dead.brokerId(), dead.evidence());
-    }
-
-    void keepsLeaders(Term term, PeerWatch.Dead dead) {
         LOG.warn(
-                "[{}] broker {} is silent: {}. It keeps its leaders, since it or another silent broker of"
-                        + " Apache Kafka may be serving clients behind a cut; ZooKeeper sessions decide",
+                "[{}] broker {} is suspected; electing new leaders for its partitions: {}",
                 term,
                 dead.brokerId(),
                 dead.evidence());
     }
 
-    void countsAsAliveAgain(Term term, int brokerId, String reason) {
-        LOG.warn("[{}] counts broker {} as live again: {}", term, brokerId, reason);
+    void keepsLeaders(Term term, PeerWatch.Dead dead) {
+        LOG.warn(
+                "[{}] broker {} is silent: {}. It remains the leader of its partitions until its ZooKeeper session expires,"
+                        + " because it or another silent Apache Kafka broker may still be serving clients behind a"
+                        + " network partition",
+                term,
+                dead.brokerId(),
+                dead.evidence());
+    }
+
+    void noLongerSuspected(Term term, int brokerId, String reason) {
+        LOG.warn("[{}] broker {} is no longer suspected: {}", term, brokerId, reason);
     }
 
     /** @param inMs 0 for a takeover now; otherwise the wait after too many recent takeovers */
     void takesOver(OptionalInt owner, long inMs) {
         if (inMs == 0) {
-            LOG.info("[Controller id={}] is preferred and takes over from broker {}", nodeId, owner.orElse(-1));
+            LOG.info(
+                    "[Controller id={}] this node is the preferred controller; taking over from broker {}",
+                    nodeId,
+                    owner.orElse(-1));
         } else {
             LOG.warn(
-                    "[Controller id={}] is preferred, but took over {} times within {} s: leaves it to broker {}"
-                            + " for {} ms",
+                    "[Controller id={}] this node is the preferred controller, but took over {} times within {} s;"
+                            + " leaving broker {} as the controller for {} ms",
                     nodeId,
                     PreferredTakeover.MAX_TAKEOVERS,
                     PreferredTakeover.WINDOW_MS / 1_000,
@@ -71,21 +83,21 @@ public final class TermTimeline {
     }
 
     void yieldsToOthers(String reason) {
-        LOG.warn("[Controller id={}] leaves it to others to be the controller: {}", nodeId, reason);
+        LOG.warn("[Controller id={}] letting other nodes run for controller first: {}", nodeId, reason);
     }
 
     void vacant(OptionalInt before) {
         LOG.info(
-                "[Controller id={}] vacant: /controller is gone{}",
+                "[Controller id={}] no active controller: /controller was deleted{}",
                 nodeId,
                 before.isPresent() ? " (was broker " + before.getAsInt() + ")" : "");
     }
 
     void follows(OptionalInt owner) {
         LOG.info(
-                "[Controller id={}] follows: /controller is held by {}",
+                "[Controller id={}] standing by: /controller is held by {}",
                 nodeId,
-                owner.isPresent() ? "broker " + owner.getAsInt() : "an unknown node, as its content cannot be parsed");
+                owner.isPresent() ? "broker " + owner.getAsInt() : "an unknown node (the znode cannot be parsed)");
     }
 
     void elected(Term term, long tookMs) {
@@ -106,8 +118,8 @@ public final class TermTimeline {
         LOG.info("[{}] decided {} changes in {} ms", term, changes, tookMs);
     }
 
-    void committed(Term term, int chunks, long tookMs) {
-        LOG.info("[{}] committed {} chunks in {} ms", term, chunks, tookMs);
+    void committed(Term term, int commits, long tookMs) {
+        LOG.info("[{}] wrote {} commits to ZooKeeper in {} ms", term, commits, tookMs);
     }
 
     void announced(Term term, int brokers, long tookMs) {
@@ -115,7 +127,7 @@ public final class TermTimeline {
     }
 
     void renews(Term term, String reason) {
-        LOG.warn("[{}] reads the cluster again and stays the controller under the next epoch: {}", term, reason);
+        LOG.warn("[{}] reloading the cluster state and continuing under the next controller epoch: {}", term, reason);
     }
 
     void resigned(Term term, String reason) {

@@ -30,7 +30,7 @@ public interface BrokerLink extends AutoCloseable {
      */
     void setSuspectedBrokers(Term term, Collection<BrokerRegistration> suspected);
 
-    /** Queries a live broker, and again until it answers or its registration is gone. The answer is a {@link LinkEvent.Answered}. */
+    /** Queries a live broker, and again until it responds or its registration is gone. The response is a {@link LinkEvent.ResponseReceived}. */
     void query(Term term, BrokerQuery query);
 
     /** Whether the broker has a listener to which the controller can connect. */
@@ -43,7 +43,7 @@ public interface BrokerLink extends AutoCloseable {
         return false;
     }
 
-    /** Sends each broker its part, after what was announced to it earlier, and again until the broker answers or is gone. */
+    /** Sends each broker its part, after what was announced to it earlier, and again until the broker responds or is gone. */
     void announce(Term term, Announcements announcements);
 
     /** Discards everything that is unsent: the term is over. */

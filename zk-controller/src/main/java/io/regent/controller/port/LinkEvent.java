@@ -8,12 +8,12 @@ public sealed interface LinkEvent {
     /** The controller epoch of that term. */
     int controllerEpoch();
 
-    /** A broker answered with an {@link Event.LeaderAndIsrAnswered} or {@link Event.StopReplicaAnswered}. */
-    record Answered(int controllerEpoch, Event answer) implements LinkEvent {}
+    /** A broker responded with an {@link Event.LeaderAndIsrResponseReceived} or {@link Event.StopReplicaResponseReceived}. */
+    record ResponseReceived(int controllerEpoch, Event response) implements LinkEvent {}
 
     /** A broker refused a request because it has seen a higher controller epoch. */
     record StaleControllerEpoch(int controllerEpoch, int brokerId) implements LinkEvent {}
 
-    /** Every live broker has answered everything announced so far. */
-    record AllAnswered(int controllerEpoch) implements LinkEvent {}
+    /** Every live broker has acknowledged everything announced so far. */
+    record AllAcknowledged(int controllerEpoch) implements LinkEvent {}
 }

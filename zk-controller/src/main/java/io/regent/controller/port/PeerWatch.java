@@ -34,9 +34,9 @@ public interface PeerWatch extends AutoCloseable {
     enum Sign {
         /** Its connections closed, and new ones were refused: the process has ended. */
         CLOSED_CONNECTIONS,
-        /** It accepts connections and answers nothing: the process exists, and keeps its connections open. */
-        UNANSWERED_HEARTBEATS,
-        /** It answers none of the nodes that would notice. Lasts as long as they say so. */
+        /** It accepts connections but does not respond: the process exists, and keeps its connections open. */
+        MISSED_HEARTBEATS,
+        /** It responds to none of its witnesses. Lasts as long as they report it. */
         SILENCE
     }
 
@@ -68,7 +68,7 @@ public interface PeerWatch extends AutoCloseable {
         }
 
         /**
-         * What to report after this. A node on the smaller side of a cut adds no report, since its own network may have failed. It
+         * What to report after this. A node on the smaller side of a network partition adds no report, since its own network may have failed. It
          * withdraws a report only when that node responds.
          *
          * @param silent the nodes that are silent now

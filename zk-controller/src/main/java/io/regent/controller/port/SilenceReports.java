@@ -40,7 +40,7 @@ public record SilenceReports(Map<Integer, Set<PeerWatch.Silent>> byWitness) {
 
     /**
      * The witnesses on which a verdict against the node rests; empty if there is none. A verdict begins with a majority. It outlasts
-     * that majority as long as none of its witnesses withdraws the report: that witnesses come and go is no response of the node.
+     * that majority as long as none of its witnesses withdraws the report: a change of witnesses does not show that the node responds.
      *
      * @param before the result for the previous reports
      */

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * One connection to a broker. It requests the broker's API versions first; then it sends requests, which are answered in order.
+ * One connection to a broker. It requests the broker's API versions first; then it sends requests, whose responses arrive in order.
  *
- * <p>Confined to its {@link BrokerTransport.EventLoop}. It never reconnects: when the connection is lost, all unanswered requests fail,
+ * <p>Confined to its {@link BrokerTransport.EventLoop}. It never reconnects: when the connection is lost, all in-flight requests fail,
  * and the listener is called once.
  */
 public interface BrokerConnection extends AutoCloseable {
@@ -61,13 +61,13 @@ public interface BrokerConnection extends AutoCloseable {
     /**
      * The broker's static or default {@code min.insync.replicas}.
      *
-     * @return 1 if the broker refuses to tell; fails if the connection is lost first
+     * @return 1 if the broker refuses to report it; fails if the connection is lost first
      */
     default CompletableFuture<Integer> minIsr(int brokerId) {
         return BrokerSettingsReader.minIsr(this, brokerId);
     }
 
-    /** Closes the connection: unanswered requests fail, and what has not reached the broker never will. The listener is not called. */
+    /** Closes the connection: in-flight requests fail, and what has not reached the broker never will. The listener is not called. */
     @Override
     void close();
 }

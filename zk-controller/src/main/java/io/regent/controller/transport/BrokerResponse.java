@@ -101,7 +101,7 @@ public sealed interface BrokerResponse {
     }
 
     /**
-     * Reads the answer to a request.
+     * Reads the response to a request.
      *
      * @param frame begins with the header of the response
      * @throws RuntimeException if it cannot be decoded, or belongs to another request
@@ -114,7 +114,7 @@ public sealed interface BrokerResponse {
                 ResponseHeader.parse(frame, request.apiKey().responseHeaderVersion(request.apiVersion()));
         if (header.correlationId() != request.correlationId()) {
             throw new CorrelationIdMismatchException(
-                    "answer " + header.correlationId() + " to request " + request.correlationId(),
+                    "response has correlation id " + header.correlationId() + ", expected " + request.correlationId(),
                     request.correlationId(),
                     header.correlationId());
         }
@@ -122,7 +122,7 @@ public sealed interface BrokerResponse {
     }
 
     /**
-     * Reads an answer without a header.
+     * Reads a response without a header.
      *
      * @throws RuntimeException when it cannot be read
      */

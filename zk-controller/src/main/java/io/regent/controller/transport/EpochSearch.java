@@ -54,7 +54,7 @@ record EpochSearch(long endOffset, int low, int high, boolean hasRecords) {
                 : new EpochSearch(endOffset, Math.max(0, low), probe(), true);
     }
 
-    /** The broker does not tell its epochs. */
+    /** The broker does not report its epochs. */
     EpochSearch refused() {
         return new EpochSearch(endOffset, NO_EPOCH, NO_EPOCH, hasRecords);
     }

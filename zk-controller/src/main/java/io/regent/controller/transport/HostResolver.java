@@ -81,7 +81,7 @@ public final class HostResolver extends AddressResolverGroup<InetSocketAddress> 
         }
         if (running.size() >= MAX_LOOK_UPS) {
             return CompletableFuture.failedFuture(
-                    new UnknownHostException(host + ": " + MAX_LOOK_UPS + " other look-ups have not finished"));
+                    new UnknownHostException(host + ": " + MAX_LOOK_UPS + " other DNS look-ups are still pending"));
         }
         CompletableFuture<InetAddress> address = new CompletableFuture<>();
         threads.newThread(() -> run(host, address)).start();

@@ -143,7 +143,7 @@ final class LogEndReader {
         return new FetchRequestData().setTopics(new ArrayList<>(topics.values()));
     }
 
-    /** Empty if the broker cannot tell now. */
+    /** Empty if the broker cannot report it now. */
     private static Optional<EpochSearch> narrowed(EpochSearch search, FetchResponseData.PartitionData result) {
         return switch (Errors.forCode(result.errorCode())) {
             case NONE ->

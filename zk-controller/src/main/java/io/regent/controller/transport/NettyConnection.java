@@ -1,6 +1,5 @@
 package io.regent.controller.transport;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -9,10 +8,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.stream.ChunkedWriteHandler;
-import io.netty.resolver.AddressResolverGroup;
 import io.netty.util.NetUtil;
 import io.regent.metadata.Endpoint;
 import java.io.IOException;
@@ -45,16 +42,16 @@ final class NettyConnection implements BrokerConnection {
     /** The first version in which a request can forbid the creation of topics. */
     private static final short METADATA_LOWEST = 4;
 
-    private record Unanswered(RequestHeader header, CompletableFuture<BrokerResponse> answer) {}
+    private record InFlight(RequestHeader header, CompletableFuture<BrokerResponse> response) {}
 
     private final EventLoop loop;
     private final String clientId;
     private final long timeoutMs;
     private final Listener listener;
-    /** The id that the broker has to confirm before it is sent anything; empty if there is no doubt. */
+    /** The id that the broker has to confirm before it is sent anything; empty if no check is needed. */
     private final OptionalInt expectedId;
 
-    private final Deque<Unanswered> unanswered = new ArrayDeque<>();
+    private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
     private Channel channel;
     private ApiVersionsResponse versions;
@@ -76,18 +73,17 @@ final class NettyConnection implements BrokerConnection {
      * epoch than its own. So a broker that is reached by name is first asked for its id.
      */
     static NettyConnection open(
-            EventLoop loop,
-            Connector connector,
-            int brokerId,
-            Endpoint at,
-            LinkSettings settings,
-            Listener listener) {
+            EventLoop loop, Connector connector, int brokerId, Endpoint at, LinkSettings settings, Listener listener) {
         boolean isCertain = brokerId == settings.nodeId()
                 || NetUtil.isValidIpV4Address(at.host())
                 || NetUtil.isValidIpV6Address(at.host());
         NettyConnection connection = new NettyConnection(
                 loop, settings, isCertain ? OptionalInt.empty() : OptionalInt.of(brokerId), listener);
-        ChannelFuture connecting = connector.connect(loop, at, connection.timeoutMs, connection.new Pipeline(),
+        ChannelFuture connecting = connector.connect(
+                loop,
+                at,
+                connection.timeoutMs,
+                connection.new Pipeline(),
                 new Connector.Option<>(ChannelOption.TCP_NODELAY, true),
                 new Connector.Option<>(ChannelOption.SO_KEEPALIVE, true),
                 // Close with a reset. Otherwise the kernel could deliver an old request after newer ones.
@@ -112,7 +108,7 @@ final class NettyConnection implements BrokerConnection {
         protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) {
             byte[] bytes = new byte[frame.readableBytes()];
             frame.readBytes(bytes);
-            answered(ByteBuffer.wrap(bytes));
+            responded(ByteBuffer.wrap(bytes));
         }
 
         @Override
@@ -138,13 +134,13 @@ final class NettyConnection implements BrokerConnection {
     private void requestVersions(short version) {
         var unused = send(Body.of(
                         new ApiVersionsRequest.Builder().build(version).data(), version))
-                .thenAccept(answer -> {
-                    ApiVersionsResponse response = answer.as(ApiVersionsResponse.class);
+                .thenAccept(received -> {
+                    ApiVersionsResponse response = received.as(ApiVersionsResponse.class);
                     Errors error = Errors.forCode(response.data().errorCode());
                     if (error == Errors.UNSUPPORTED_VERSION && version > 0) {
                         requestVersions((short) 0);
                     } else if (error != Errors.NONE) {
-                        fail("the broker answered ApiVersions with " + error);
+                        fail("the broker responded to ApiVersions with " + error);
                     } else {
                         versions = response;
                         expectedId.ifPresentOrElse(this::confirmId, listener::ready);
@@ -155,7 +151,7 @@ final class NettyConnection implements BrokerConnection {
     private void confirmId(int brokerId) {
         var unused = BrokerSettingsReader.isAnotherBroker(this, brokerId).thenAccept(isAnother -> {
             if (isAnother) {
-                fail("another broker listens at " + channel.remoteAddress());
+                fail("a broker with a different id is listening at " + channel.remoteAddress());
             } else {
                 listener.ready();
             }
@@ -186,21 +182,21 @@ final class NettyConnection implements BrokerConnection {
         MetadataRequestData noTopics =
                 new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
         return send(Body.of(noTopics, version.get()))
-                .thenApply(
-                        answer -> !answer.as(MetadataResponse.class).brokers().isEmpty());
+                .thenApply(response ->
+                        !response.as(MetadataResponse.class).brokers().isEmpty());
     }
 
     @Override
     public CompletableFuture<BrokerResponse> send(Body body) {
-        CompletableFuture<BrokerResponse> answer = new CompletableFuture<>();
+        CompletableFuture<BrokerResponse> response = new CompletableFuture<>();
         if (closed) {
-            answer.completeExceptionally(new IOException("the connection is closed"));
-            return answer;
+            response.completeExceptionally(new IOException("the connection is closed"));
+            return response;
         }
         RequestHeader header = new RequestHeader(body.key(), body.version(), clientId, nextCorrelationId++);
         RequestFrame frame = new RequestFrame(header, body);
-        Unanswered sent = new Unanswered(header, answer);
-        unanswered.add(sent);
+        InFlight sent = new InFlight(header, response);
+        inFlight.add(sent);
         channel.writeAndFlush(frame).addListener(written -> {
             if (!written.isSuccess()) {
                 // The broker may have received a part of it, so it could not decode what follows.
@@ -208,27 +204,27 @@ final class NettyConnection implements BrokerConnection {
             }
         });
         Future<?> expiry = loop.schedule(() -> expire(sent), timeoutMs, TimeUnit.MILLISECONDS);
-        var unusedStage = answer.whenComplete((response, failure) -> expiry.cancel(false));
-        return answer;
+        var unusedStage = response.whenComplete((result, failure) -> expiry.cancel(false));
+        return response;
     }
 
-    private void expire(Unanswered sent) {
-        if (!sent.answer().isDone()) {
-            fail("no answer to " + sent.header().apiKey() + " within " + timeoutMs + " ms");
+    private void expire(InFlight sent) {
+        if (!sent.response().isDone()) {
+            fail("no response to " + sent.header().apiKey() + " within " + timeoutMs + " ms");
         }
     }
 
-    private void answered(ByteBuffer frame) {
-        Unanswered oldest = unanswered.poll();
+    private void responded(ByteBuffer frame) {
+        InFlight oldest = inFlight.poll();
         if (oldest == null) {
             fail("the broker sent a response without a request");
             return;
         }
         try {
-            oldest.answer().complete(BrokerResponse.read(frame, oldest.header()));
+            oldest.response().complete(BrokerResponse.read(frame, oldest.header()));
         } catch (RuntimeException e) {
-            oldest.answer().completeExceptionally(new IOException("an unreadable answer", e));
-            fail("the broker's answer to " + oldest.header().apiKey() + " cannot be read: " + e);
+            oldest.response().completeExceptionally(new IOException("the response cannot be parsed", e));
+            fail("the broker's response to " + oldest.header().apiKey() + " cannot be parsed: " + e);
         }
     }
 
@@ -248,8 +244,8 @@ final class NettyConnection implements BrokerConnection {
         closed = true;
         var unused = channel.close();
         IOException gone = new IOException("the connection is closed");
-        while (!unanswered.isEmpty()) {
-            unanswered.poll().answer().completeExceptionally(gone);
+        while (!inFlight.isEmpty()) {
+            inFlight.poll().response().completeExceptionally(gone);
         }
     }
 }

@@ -3,7 +3,6 @@ package io.regent.controller.transport;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.resolver.AddressResolverGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.Endpoint;

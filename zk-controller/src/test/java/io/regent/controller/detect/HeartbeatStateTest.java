@@ -8,7 +8,7 @@ class HeartbeatStateTest {
 
     private static final long TIMEOUT_MS = 2_000;
 
-    private static final HeartbeatState ANSWERED = HeartbeatState.atStart(0).answered(0);
+    private static final HeartbeatState ANSWERED = HeartbeatState.atStart(0).responded(0);
 
     private static final HeartbeatState WAITING = ANSWERED.waiting(500);
 
@@ -19,7 +19,7 @@ class HeartbeatStateTest {
 
     @Test
     void theNextHeartbeatFollowsAfterAQuarterOfTheTimeout() {
-        HeartbeatState state = ANSWERED.answered(100);
+        HeartbeatState state = ANSWERED.responded(100);
 
         assertThat(state.isHeartbeatDue(599, TIMEOUT_MS)).isFalse();
         assertThat(state.isHeartbeatDue(600, TIMEOUT_MS)).isTrue();
@@ -30,7 +30,7 @@ class HeartbeatStateTest {
     void anUnansweredHeartbeatCausesASecondConnection() {
         assertThat(WAITING.needsSecondConnection(1_499, TIMEOUT_MS)).isFalse();
         assertThat(WAITING.needsSecondConnection(1_500, TIMEOUT_MS)).isTrue();
-        assertThat(WAITING.answered(1_499).needsSecondConnection(1_500, TIMEOUT_MS))
+        assertThat(WAITING.responded(1_499).needsSecondConnection(1_500, TIMEOUT_MS))
                 .isFalse();
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.transport.Connector;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.port.PeerWatch.ConnectionState;
@@ -13,6 +12,7 @@ import io.regent.controller.port.PeerWatch.Report;
 import io.regent.controller.port.PeerWatch.Revived;
 import io.regent.controller.port.PeerWatch.Silence;
 import io.regent.controller.port.PeerWatch.Silent;
+import io.regent.controller.transport.Connector;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.io.DataInputStream;

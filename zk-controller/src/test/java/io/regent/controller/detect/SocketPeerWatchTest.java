@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.transport.Connector;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.PeerWatch.Report;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.HostResolver;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -246,7 +246,8 @@ class SocketPeerWatchTest {
         });
         BrokerRegistration named =
                 GivenBrokers.broker(3, 78, new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", server.getLocalPort()));
-        try (SocketPeerWatch other = new SocketPeerWatch(1, new Connector("PLAINTEXT", resolver), HeartbeatTimeouts.NONE)) {
+        try (SocketPeerWatch other =
+                new SocketPeerWatch(1, new Connector("PLAINTEXT", resolver), HeartbeatTimeouts.NONE)) {
             other.start(reports::add);
             other.watch(List.of(named));
             assertThat(asked.await(ACCEPT_TIMEOUT_MS, TimeUnit.MILLISECONDS)).isTrue();

@@ -7,11 +7,11 @@ import static io.regent.controller.link.Fixtures.to1;
 import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.transport.Connector;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.NewReplicas;
 import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -36,7 +36,7 @@ class AbsentBrokerTest {
     private static final Term TERM = new Term(9, 5, 5);
     private static final BrokerRegistration BROKER = broker(1, 101, 9092);
     private static final BrokerRegistration AGAIN = BROKER.withEpoch(202);
-    private static final LinkEvent ALL_ANSWERED = new LinkEvent.AllAnswered(5);
+    private static final LinkEvent ALL_ANSWERED = new LinkEvent.AllAcknowledged(5);
     private static final ClusterImage LIVE = image(List.of(BROKER), topic("a", 1, 3));
     private static final ClusterImage SUSPECTED =
             image(List.of(), topic("a", 1, 4)).edit().setSuspected(Set.of(1)).image();
@@ -45,8 +45,10 @@ class AbsentBrokerTest {
     private final List<LinkEvent> events = new ArrayList<>();
 
     @AutoClose
-    private final BrokerChannels link =
-            new BrokerChannels(new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()), new Connector("PLAINTEXT"), network);
+    private final BrokerChannels link = new BrokerChannels(
+            new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()),
+            new Connector("PLAINTEXT"),
+            network);
 
     @BeforeEach
     void start() {

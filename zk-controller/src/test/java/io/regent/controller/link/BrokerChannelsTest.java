@@ -7,7 +7,6 @@ import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.transport.Connector;
 import com.google.common.base.Stopwatch;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
@@ -15,6 +14,7 @@ import io.regent.controller.decision.NewReplicas;
 import io.regent.controller.decision.StopReplica;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.Assignment;
@@ -102,7 +102,7 @@ class BrokerChannelsTest {
     void aBrokerIsSentTheControllerAndItsPartitions() {
         link.setLiveBrokers(TERM, List.of(registration));
         announce(PartitionSet.of(A0), PartitionSet.of(A0));
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
 
         UpdateMetadataRequest who = broker.all(UpdateMetadataRequest.class).get(0);
         assertThat(broker.requests.get(0)).isSameAs(who);
@@ -134,8 +134,8 @@ class BrokerChannelsTest {
                 .next();
         assertThat(metadata.offlineReplicas()).containsExactly(2);
         assertThat(events)
-                .contains(new LinkEvent.Answered(
-                        5, new Event.LeaderAndIsrAnswered(1, EPOCH, PartitionSet.of(A0), PartitionSet.EMPTY)));
+                .contains(new LinkEvent.ResponseReceived(
+                        5, new Event.LeaderAndIsrResponseReceived(1, EPOCH, PartitionSet.of(A0), PartitionSet.EMPTY)));
     }
 
     @Test
@@ -152,7 +152,7 @@ class BrokerChannelsTest {
             metadata.put(1, PartitionSet.of(A0));
             metadata.put(9, PartitionSet.of(A0));
             link.announce(TERM, new Announcements(image, new TreeMap<>(), NewReplicas.NONE, new TreeMap<>(), metadata));
-            awaitEvent(LinkEvent.AllAnswered.class);
+            awaitEvent(LinkEvent.AllAcknowledged.class);
 
             for (FakeBroker node : List.of(broker, own)) {
                 assertThat(node.all(UpdateMetadataRequest.class))
@@ -176,7 +176,7 @@ class BrokerChannelsTest {
         broker.highestApiVersions = 2;
         link.setLiveBrokers(TERM, List.of(registration));
         announce(PartitionSet.of(A0), PartitionSet.EMPTY);
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(broker.all(LeaderAndIsrRequest.class).get(0).version()).isEqualTo((short) 5);
     }
 
@@ -188,12 +188,15 @@ class BrokerChannelsTest {
         link.setLiveBrokers(TERM, List.of(registration));
         PartitionId doomed = new PartitionId("doomed", 2);
         announce(PartitionSet.of(A0), PartitionSet.EMPTY, new StopReplica(doomed, StopReplica.DURING_DELETE, true));
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(events)
                 .contains(
-                        new LinkEvent.Answered(
-                                5, new Event.LeaderAndIsrAnswered(1, EPOCH, PartitionSet.EMPTY, PartitionSet.of(A0))),
-                        new LinkEvent.Answered(5, new Event.StopReplicaAnswered(1, EPOCH, PartitionSet.of(doomed))));
+                        new LinkEvent.ResponseReceived(
+                                5,
+                                new Event.LeaderAndIsrResponseReceived(
+                                        1, EPOCH, PartitionSet.EMPTY, PartitionSet.of(A0))),
+                        new LinkEvent.ResponseReceived(
+                                5, new Event.StopReplicaResponseReceived(1, EPOCH, PartitionSet.of(doomed))));
         assertThat(broker.all(StopReplicaRequest.class).get(0).partitionStates().values())
                 .allMatch(state -> state.deletePartition() && state.leaderEpoch() == -2);
     }
@@ -205,11 +208,11 @@ class BrokerChannelsTest {
                 : FakeBroker.obedient(request);
         link.setLiveBrokers(TERM, List.of(registration));
         announce(PartitionSet.of(A0), PartitionSet.EMPTY);
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(events)
-                .contains(new LinkEvent.Answered(
+                .contains(new LinkEvent.ResponseReceived(
                         5,
-                        new Event.LeaderAndIsrAnswered(
+                        new Event.LeaderAndIsrResponseReceived(
                                 1, EPOCH, PartitionSet.EMPTY, PartitionSet.EMPTY, PartitionSet.of(A0))));
     }
 
@@ -229,7 +232,7 @@ class BrokerChannelsTest {
         broker.answers = request -> hangUps.getAndDecrement() > 0 ? null : FakeBroker.obedient(request);
         link.setLiveBrokers(TERM, List.of(registration));
         announce(PartitionSet.of(A0), PartitionSet.EMPTY);
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(broker.requests)
                 .extracting(request -> request.getClass().getSimpleName())
                 .startsWith(
@@ -260,9 +263,9 @@ class BrokerChannelsTest {
             all.put(2, PartitionSet.of(A0));
             link.announce(TERM, new Announcements(image, all, NewReplicas.NONE, new TreeMap<>(), all));
             await().until(() -> healthy.requests.size() == 3);
-            assertThat(events).noneMatch(LinkEvent.AllAnswered.class::isInstance);
+            assertThat(events).noneMatch(LinkEvent.AllAcknowledged.class::isInstance);
             frozen.countDown();
-            awaitEvent(LinkEvent.AllAnswered.class);
+            awaitEvent(LinkEvent.AllAcknowledged.class);
         }
     }
 
@@ -299,7 +302,7 @@ class BrokerChannelsTest {
         try (FakeBroker own = new FakeBroker()) {
             Stopwatch waited = Stopwatch.createStarted();
             List<Integer> order = announceMuchMetadata(own);
-            awaitEvent(LinkEvent.AllAnswered.class);
+            awaitEvent(LinkEvent.AllAcknowledged.class);
             assertThat(order).contains(1, 9);
             // On a busy machine the others may take longer than it waits.
             if (waited.elapsed().toMillis() < BrokerChannel.MAX_YIELDS * BrokerChannel.YIELD_MS) {
@@ -336,7 +339,7 @@ class BrokerChannelsTest {
             image = image(List.of(next), topic("a", 1, 4));
             link.setLiveBrokers(TERM, List.of(next));
             announce(PartitionSet.EMPTY, PartitionSet.EMPTY);
-            awaitEvent(LinkEvent.AllAnswered.class);
+            awaitEvent(LinkEvent.AllAcknowledged.class);
             assertThat(restarted.all(LeaderAndIsrRequest.class)).isEmpty();
             assertThat(restarted.all(UpdateMetadataRequest.class)).allMatch(update -> update.brokerEpoch() == 202);
         }
@@ -351,7 +354,7 @@ class BrokerChannelsTest {
         Term next = new Term(9, 6, 6);
         link.setLiveBrokers(next, List.of(registration));
         link.announce(next, to1(image, PartitionSet.EMPTY, PartitionSet.EMPTY));
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(broker.all(UpdateMetadataRequest.class)).allMatch(update -> update.controllerEpoch() == 6);
         assertThat(broker.all(LeaderAndIsrRequest.class)).isEmpty();
     }
@@ -362,7 +365,7 @@ class BrokerChannelsTest {
         link.setLiveBrokers(TERM, List.of(registration));
         PartitionSet all = PartitionSet.ofAll(image);
         announce(all, all);
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         List<Integer> partitionsSent = new ArrayList<>();
         broker.all(UpdateMetadataRequest.class)
                 .forEach(request ->
@@ -386,7 +389,7 @@ class BrokerChannelsTest {
         };
         link.setLiveBrokers(TERM, List.of(registration));
         announce(PartitionSet.of(A0), PartitionSet.EMPTY);
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         answered.countDown();
         assertThat(broker.all(LeaderAndIsrRequest.class)).isNotEmpty();
     }
@@ -408,7 +411,8 @@ class BrokerChannelsTest {
     private void openWith(HostResolver.LookUp lookUp) {
         link.close();
         link = new BrokerChannels(
-                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()), new Connector("PLAINTEXT", new HostResolver(lookUp)));
+                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()),
+                new Connector("PLAINTEXT", new HostResolver(lookUp)));
         link.start(events::add);
     }
 
@@ -424,7 +428,7 @@ class BrokerChannelsTest {
         link.setLiveBrokers(TERM, List.of(registration, named(2, "two"), named(3, "three"), named(4, "four")));
         await().until(() -> lookUps.getCount() == 0);
         announce(PartitionSet.of(A0), PartitionSet.EMPTY);
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         nameServer.countDown();
     }
 
@@ -438,7 +442,7 @@ class BrokerChannelsTest {
         assertThat(broker.requests).isEmpty();
 
         broker.id = 1;
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(broker.all(LeaderAndIsrRequest.class)).hasSize(1);
     }
 
@@ -462,7 +466,7 @@ class BrokerChannelsTest {
         await().until(() -> !broker.requests.isEmpty());
         try (FakeBroker there = new FakeBroker()) {
             link.setLiveBrokers(TERM, List.of(broker(1, EPOCH, there.port())));
-            awaitEvent(LinkEvent.AllAnswered.class);
+            awaitEvent(LinkEvent.AllAcknowledged.class);
             assertThat(there.all(LeaderAndIsrRequest.class)).hasSize(1);
             assertThat(there.all(StopReplicaRequest.class)).hasSize(1);
         }
@@ -474,7 +478,7 @@ class BrokerChannelsTest {
         BrokerRegistration unreachable = with(new Endpoint("CLIENTS", "PLAINTEXT", "127.0.0.1", broker.port()));
         link.setLiveBrokers(TERM, List.of(unreachable));
         announce(PartitionSet.of(A0), PartitionSet.EMPTY);
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(broker.requests).isEmpty();
 
         link.setLiveBrokers(TERM, List.of(registration));
@@ -492,7 +496,7 @@ class BrokerChannelsTest {
             // That is sent to nobody, so it counts as answered already.
             events.clear();
             link.announce(TERM, to1(image(List.of(next), topic("a", 1, 3)), PartitionSet.EMPTY, PartitionSet.EMPTY));
-            awaitEvent(LinkEvent.AllAnswered.class);
+            awaitEvent(LinkEvent.AllAcknowledged.class);
             assertThat(restarted.requests).isNotEmpty().noneMatch(LeaderAndIsrRequest.class::isInstance);
         }
     }
@@ -507,7 +511,7 @@ class BrokerChannelsTest {
     void aBrokerWronglyFoundDeadIsTreatedLikeOneThatHasJustStarted() {
         link.setLiveBrokers(TERM, List.of(registration));
         link.announce(TERM, everything());
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         link.setLiveBrokers(TERM, List.of());
         broker.requests.clear();
 
@@ -570,7 +574,7 @@ class BrokerChannelsTest {
         announce(PartitionSet.of(A0), PartitionSet.of(A0));
         await().until(() -> !broker.requests.isEmpty());
         link.announce(TERM, everything());
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(namedPartitions()).containsExactly("UPDATE_METADATA", "LEADER_AND_ISR");
     }
 
@@ -579,7 +583,7 @@ class BrokerChannelsTest {
         broker.knowsBrokers = true;
         link.setLiveBrokers(TERM, List.of(registration));
         announce(PartitionSet.of(A0), PartitionSet.of(A0));
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(namedPartitions()).containsExactly("LEADER_AND_ISR", "UPDATE_METADATA");
     }
 
@@ -597,7 +601,7 @@ class BrokerChannelsTest {
             image = image(both, topic("a", 1, 0));
             link.setLiveBrokers(TERM, both);
             link.announce(TERM, to(both, PartitionSet.EMPTY, NewReplicas.NONE));
-            awaitEvent(LinkEvent.AllAnswered.class);
+            awaitEvent(LinkEvent.AllAcknowledged.class);
             Stopwatch waited = Stopwatch.createStarted();
             link.announce(TERM, to(both, PartitionSet.of(A0), new NewReplicas(PartitionSet.of(A0), new TreeMap<>())));
 
@@ -637,7 +641,7 @@ class BrokerChannelsTest {
             image = image(both, topic("a", 1, 0));
             link.setLiveBrokers(TERM, both);
             link.announce(TERM, to(both, PartitionSet.EMPTY, NewReplicas.NONE));
-            awaitEvent(LinkEvent.AllAnswered.class);
+            awaitEvent(LinkEvent.AllAcknowledged.class);
             link.announce(TERM, to(both, PartitionSet.of(A0), new NewReplicas(PartitionSet.of(A0), new TreeMap<>())));
             await().until(() -> namesPartitions(follower));
             frozen.countDown();
@@ -659,7 +663,7 @@ class BrokerChannelsTest {
         link.setLiveBrokers(TERM, List.of(registration));
         PartitionSet all = PartitionSet.ofAll(image);
         announce(all, all);
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
 
         List<String> served = new ArrayList<>();
         broker.all(LeaderAndIsrRequest.class)
@@ -680,7 +684,7 @@ class BrokerChannelsTest {
         image = image(List.of(registration, strange), topic("a", 1, 3));
         link.setLiveBrokers(TERM, List.of(registration));
         announce(PartitionSet.EMPTY, PartitionSet.of(A0));
-        awaitEvent(LinkEvent.AllAnswered.class);
+        awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(broker.all(UpdateMetadataRequest.class).getLast().liveBrokers())
                 .extracting(live -> live.id() + ":" + live.endpoints().size())
                 .containsExactly("1:1", "99:0");

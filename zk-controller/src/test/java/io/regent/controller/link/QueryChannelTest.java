@@ -5,11 +5,11 @@ import static io.regent.controller.link.Fixtures.image;
 import static io.regent.controller.link.Fixtures.to1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.transport.Connector;
 import io.regent.controller.Term;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.LogEnd;
@@ -38,8 +38,10 @@ class QueryChannelTest {
     private final List<LinkEvent> events = new ArrayList<>();
 
     @AutoClose
-    private final BrokerChannels link =
-            new BrokerChannels(new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()), new Connector("PLAINTEXT"), network);
+    private final BrokerChannels link = new BrokerChannels(
+            new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()),
+            new Connector("PLAINTEXT"),
+            network);
 
     @BeforeEach
     void start() {
@@ -62,8 +64,8 @@ class QueryChannelTest {
     }
 
     private static LinkEvent answer(long number, PartitionId partition, LogEnd end) {
-        return new LinkEvent.Answered(
-                5, new Event.LogEndsAnswered(1, EPOCH, number, new TreeMap<>(Map.of(partition, end))));
+        return new LinkEvent.ResponseReceived(
+                5, new Event.LogEndsReceived(1, EPOCH, number, new TreeMap<>(Map.of(partition, end))));
     }
 
     @Test
@@ -71,7 +73,7 @@ class QueryChannelTest {
         queryLogEnds(1, 1);
         link.announce(TERM, to1(image(List.of(BROKER)), PartitionSet.EMPTY, PartitionSet.EMPTY));
         network.run();
-        assertThat(events).containsExactly(new LinkEvent.AllAnswered(5));
+        assertThat(events).containsExactly(new LinkEvent.AllAcknowledged(5));
         assertThat(network.openConnections()).isEqualTo(2);
 
         respond(Map.of(A0, END));
@@ -115,8 +117,8 @@ class QueryChannelTest {
         }
         assertThat(events)
                 .containsExactly(
-                        new LinkEvent.Answered(5, new Event.SettingsAnswered(1, EPOCH, 2)),
-                        new LinkEvent.Answered(5, new Event.SettingsAnswered(1, EPOCH, 3)));
+                        new LinkEvent.ResponseReceived(5, new Event.SettingsReceived(1, EPOCH, 2)),
+                        new LinkEvent.ResponseReceived(5, new Event.SettingsReceived(1, EPOCH, 3)));
     }
 
     @Test

@@ -56,9 +56,8 @@ class TopicsBodyTest {
     private static final List<BrokerRegistration> LIVE =
             List.of(Fixtures.broker(1, 11, 9091), Fixtures.broker(2, 12, 9092));
 
-    private final ControlRequestBuilder requests = new ControlRequestBuilder(
-            TERM,
-            new LinkSettings(7, "PLAINTEXT", 30_000, 1_000_000, Optional.empty()));
+    private final ControlRequestBuilder requests =
+            new ControlRequestBuilder(TERM, new LinkSettings(7, "PLAINTEXT", 30_000, 1_000_000, Optional.empty()));
 
     /** Topics with reassignments, recovering leaders, missing leaders, states and partitions, and lists of many ids. */
     private static ClusterImage anyCluster(long seed) {

@@ -176,14 +176,14 @@ class ControllerLoopTest extends LoopFixture {
         becomeActive(SECOND);
         CompletableFuture<ControllerResponse> answer = submit();
 
-        link.deliver(new LinkEvent.Answered(
-                FIRST.epoch(), new Event.LeaderAndIsrAnswered(1, 101, PartitionSet.EMPTY, PartitionSet.EMPTY)));
+        link.deliver(new LinkEvent.ResponseReceived(
+                FIRST.epoch(), new Event.LeaderAndIsrResponseReceived(1, 101, PartitionSet.EMPTY, PartitionSet.EMPTY)));
         link.deliver(new LinkEvent.StaleControllerEpoch(FIRST.epoch(), 1));
         deliver(new StoreEvent.Committed(FIRST, oldTicket), new StoreEvent.CommitFailed(FIRST, oldTicket, "late"));
 
         assertThat(old).isCompletedExceptionally();
         assertThat(core().steps)
-                .noneMatch(Event.LeaderAndIsrAnswered.class::isInstance)
+                .noneMatch(Event.LeaderAndIsrResponseReceived.class::isInstance)
                 .hasSize(2);
         assertThat(loop.status().active()).as("still active").isTrue();
         assertThat(answer).isNotDone();
@@ -465,7 +465,7 @@ class ControllerLoopTest extends LoopFixture {
         CompletableFuture<ControllerResponse> oneMore = submit();
         assertThatThrownBy(oneMore::get)
                 .hasCauseInstanceOf(NotControllerException.class)
-                .hasMessageContaining("try again");
+                .hasMessageContaining("retry later");
     }
 
     @Test

@@ -26,7 +26,7 @@ final class FakePeers implements PeerWatch {
     }
 
     void hang(int brokerId, long brokerEpoch) {
-        listener.accept(new Dead(brokerId, brokerEpoch, Sign.UNANSWERED_HEARTBEATS, "the test says so"));
+        listener.accept(new Dead(brokerId, brokerEpoch, Sign.MISSED_HEARTBEATS, "the test says so"));
     }
 
     void revive(int brokerId, long brokerEpoch) {

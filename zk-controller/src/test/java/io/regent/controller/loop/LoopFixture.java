@@ -22,7 +22,8 @@ abstract class LoopFixture {
     }
 
     void start(NodeSettings settings, Core.Factory cores) {
-        loop = new ControllerLoop(settings, new LoopPorts(store, link, peers, timers), metrics, new TermHistory(0), () -> {}, cores);
+        loop = new ControllerLoop(
+                settings, new LoopPorts(store, link, peers, timers), metrics, new TermHistory(0), () -> {}, cores);
         loop.start();
     }
 

@@ -77,9 +77,9 @@ class UncleanElectionRequestTest extends LoopFixture {
                 .map(BrokerQuery.LogEnds.class::cast)
                 .findFirst()
                 .orElseThrow();
-        link.deliver(new LinkEvent.Answered(
+        link.deliver(new LinkEvent.ResponseReceived(
                 TERM.epoch(),
-                new Event.LogEndsAnswered(
+                new Event.LogEndsReceived(
                         brokerId,
                         query.brokerEpoch(),
                         query.number(),

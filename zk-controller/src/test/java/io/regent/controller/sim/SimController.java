@@ -1,14 +1,14 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.loop.TermHistory;
-import io.regent.controller.transport.Connector;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.loop.ControllerLoop;
 import io.regent.controller.loop.ControllerMetrics;
 import io.regent.controller.loop.NodeSettings;
+import io.regent.controller.loop.TermHistory;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.store.ZkStore;
@@ -61,7 +61,8 @@ final class SimController {
                         "PLAINTEXT",
                         1_000,
                         100_000_000,
-                        node.role().isBroker() ? Optional.empty() : Optional.of(registration)), new Connector("PLAINTEXT"),
+                        node.role().isBroker() ? Optional.empty() : Optional.of(registration)),
+                new Connector("PLAINTEXT"),
                 new SimTransport(world.network(), node, process, world::failed));
         this.loop = new ControllerLoop(
                 new NodeSettings(
@@ -79,7 +80,8 @@ final class SimController {
                         true,
                         10_000),
                 new LoopPorts(store, channels, peers, new SimThread(process, world::failed)),
-                metrics, new TermHistory(0),
+                metrics,
+                new TermHistory(0),
                 this::wakeUp);
     }
 
@@ -173,7 +175,7 @@ final class SimController {
         SimNode suspected = world.nodes().get(other);
         boolean hangs =
                 suspected.isUp() && (!suspected.isRunning() || world.clock().oneIn(2));
-        return hangs ? PeerWatch.Sign.UNANSWERED_HEARTBEATS : PeerWatch.Sign.CLOSED_CONNECTIONS;
+        return hangs ? PeerWatch.Sign.MISSED_HEARTBEATS : PeerWatch.Sign.CLOSED_CONNECTIONS;
     }
 
     /** The failure detector reports this, as soon as the node runs. */

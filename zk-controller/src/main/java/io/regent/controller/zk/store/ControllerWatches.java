@@ -253,7 +253,7 @@ final class ControllerWatches {
         ImageEditor editor = topics.edit();
         brokers.last().brokers().forEach(editor::putBroker);
         deletions.last().forEach(name -> editor.putDeletion(name, TopicDeletion.REQUESTED));
-        return editor.setReassignmentOrders(reassignments.last())
+        return editor.setRequestedReassignments(reassignments.last())
                 .setBrokerConfig(brokerConfig.last().config())
                 .setMinIsrOverrides(brokerConfig.last().minIsr())
                 .setProducerIds(producerIds.last())

@@ -3,7 +3,6 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.transport.Connector;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.link.BrokerChannels;
@@ -12,7 +11,7 @@ import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NodeSettings;
 import io.regent.controller.port.PeerWatch;
-import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZooKeeperSession;

@@ -3,17 +3,17 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.loop.ControllerNode;
-import java.nio.charset.StandardCharsets;
-import io.regent.metadata.znode.TopicZnode;
 import com.google.common.collect.Streams;
 import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.ErrorCode;
 import io.regent.controller.event.Outcome;
+import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NotControllerException;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.TopicZnode;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +100,8 @@ class TermTest {
     }
 
     private TopicId storedId(String topic) throws Exception {
-        return TopicZnode.decode(topic, zk.read(TopicZnode.path(topic)).getBytes(StandardCharsets.UTF_8)).id();
+        return TopicZnode.decode(topic, zk.read(TopicZnode.path(topic)).getBytes(StandardCharsets.UTF_8))
+                .id();
     }
 
     @Test
@@ -190,12 +191,26 @@ class TermTest {
     void whenTheControllersSessionExpiresAnotherTakesOverAndItsBrokerRegistersAgain() throws Exception {
         createTopic("orders");
         TestNode first = active();
-        long oldEpoch = first.controller().status().image().broker(first.id()).orElseThrow().epoch();
+        long oldEpoch = first.controller()
+                .status()
+                .image()
+                .broker(first.id())
+                .orElseThrow()
+                .epoch();
         zk.expire(first.session());
-        await().atMost(PATIENCE).until(() -> nodes.stream().anyMatch(node -> node.id() != first.id() && node.controller().isActive()));
+        await().atMost(PATIENCE)
+                .until(() -> nodes.stream()
+                        .anyMatch(node ->
+                                node.id() != first.id() && node.controller().isActive()));
         await().atMost(PATIENCE).until(() -> !first.controller().isActive());
         ControllerNode successor = active().controller();
-        await().atMost(PATIENCE).until(() -> successor.status().image().broker(first.id()).filter(broker -> broker.epoch() > oldEpoch).isPresent());
+        await().atMost(PATIENCE)
+                .until(() -> successor
+                        .status()
+                        .image()
+                        .broker(first.id())
+                        .filter(broker -> broker.epoch() > oldEpoch)
+                        .isPresent());
         assertThat(successor.knownControllerEpoch()).isEqualTo(2);
         assertThat(successor.status().image().brokers()).hasSize(3);
         assertThat(createTopic("more").outcome()).isEqualTo(Outcome.OK);

@@ -1,6 +1,5 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.transport.Connector;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.event.ControllerRequests;
@@ -13,7 +12,7 @@ import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NodeSettings;
 import io.regent.controller.port.PeerWatch;
-import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZooKeeperSession;
@@ -45,7 +44,8 @@ record TestNode(
                 new NodeSettings(id, Candidacy.ORDINARY, false, SETTINGS, false, 300_000),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
-                        new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()), new Connector("PLAINTEXT")),
+                        new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()),
+                        new Connector("PLAINTEXT")),
                 PeerWatch.NONE));
         controller.start();
         return new TestNode(id, session, registrar, controller, broker);

@@ -144,7 +144,7 @@ class ZkStoreLoadTest {
         String order = "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[2,3]}]}";
         SortedMap<PartitionId, Replicas> ordered = new TreeMap<>(Map.of(ORDERS_0, Replicas.of(2, 3)));
         zk.create("/admin/reassign_partitions", order);
-        assertThat(load().image().reassignmentOrders()).contains(ordered);
+        assertThat(load().image().requestedReassignments()).contains(ordered);
 
         probe.forget();
         zk.set("/admin/reassign_partitions", "garbage");

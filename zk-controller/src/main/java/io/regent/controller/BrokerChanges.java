@@ -26,7 +26,7 @@ final class BrokerChanges {
         this.term = term;
     }
 
-    /** The brokers are now these, and no others. */
+    /** Replaces the set of brokers with the observed one. */
     Decision observed(ClusterImage now, Event.BrokersObserved event) {
         Map<Integer, BrokerRegistration> observed = new TreeMap<>();
         event.brokers().forEach(broker -> observed.put(broker.id(), broker));
@@ -81,8 +81,8 @@ final class BrokerChanges {
     }
 
     /**
-     * A broker said which of its replicas it serves, and which it cannot, be it for a failed log directory or because it
-     * refuses them: others lead these, and they are not in sync, until it restarts or serves them after all.
+     * A broker reported which replicas it serves. The others (failed log directory, or refused) lose leadership and leave the ISR
+     * until the broker restarts or serves them.
      */
     Decision onLeaderAndIsrResponse(ClusterImage now, Event.LeaderAndIsrResponseReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);

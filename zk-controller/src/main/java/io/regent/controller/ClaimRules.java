@@ -52,7 +52,7 @@ final class ClaimRules {
                 claims.eligible(), claims.recent(), claims.doubtful().without(isr));
     }
 
-    /** A broker started without a clean stop before, so its replica may lack records. */
+    /** A broker restarted after an unclean shutdown, so its replica may lack records. */
     static LeaderClaims afterUncleanStart(LeaderClaims claims, PartitionState state, int brokerId) {
         boolean keepsClaim = state.isr().contains(brokerId) || claims.recent().contains(brokerId);
         return new LeaderClaims(

@@ -23,7 +23,7 @@ final class ConfigUpdates {
         this.term = term;
     }
 
-    /** The overrides of these topics are now these; a topic that the image does not know brings its own when it comes. */
+    /** Replaces the overrides of these topics. An unknown topic is skipped: its overrides are read with it. */
     Decision topicsObserved(ClusterImage now, Event.TopicConfigsObserved event) {
         ImageEditor editor = now.edit();
         event.overrides().forEach((name, config) -> {
@@ -37,7 +37,7 @@ final class ConfigUpdates {
         return electWhereAllowed(now, editor.image(), event.overrides().keySet());
     }
 
-    /** What {@code /config/brokers} sets for this node is now this. */
+    /** Replaces this node's overrides from {@code /config/brokers}. */
     Decision brokerObserved(ClusterImage now, Event.BrokerConfigObserved event) {
         ClusterImage asZooKeeperHolds = now.edit()
                 .setBrokerConfig(event.config())

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * ControlledShutdown: has others lead what a broker leads, takes it out of the ISRs, and has it stop its replicas. The
+ * ControlledShutdown: moves leadership away from a broker, removes it from the ISRs, and stops its replicas. The
  * broker may repeat the request until no partition remains. Pure.
  */
 final class ControlledShutdown {

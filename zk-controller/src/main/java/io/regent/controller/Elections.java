@@ -54,7 +54,7 @@ final class Elections {
         return builder.build(new ControllerResponse.LeadersElected(results));
     }
 
-    /** A tool wrote {@code /admin/preferred_replica_election}. What cannot be done is said and dropped. */
+    /** A tool wrote {@code /admin/preferred_replica_election}. Elections that are not possible are logged and dropped. */
     Decision observed(ClusterImage now, Event.PreferredElectionsObserved event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         WarningList warnings = new WarningList();
@@ -100,7 +100,7 @@ final class Elections {
                                 + " is offline, shutting down or not in the ISR " + state.isr() + ".");
     }
 
-    /** OK stands for a comparison of logs that still runs, too; see {@link PendingElections}. */
+    /** OK is also returned while a log comparison is still running; see {@link PendingElections}. */
     private Outcome electUnclean(
             DecisionBuilder builder, ClusterImage now, PartitionId partition, PartitionStateDecider decider) {
         PartitionState state = now.state(partition);

@@ -73,8 +73,8 @@ final class IsrChangeRequests {
     }
 
     /**
-     * Refuses a request as a whole. Leaders repeat it after a pause, Kafka's after 50 ms, while they repeat at once what is
-     * refused of a partition and may succeed later.
+     * Refuses a request as a whole. Leaders retry such a request after a back-off (50 ms in Kafka), whereas they retry a
+     * retriable error of a single partition at once.
      */
     private static Decision refusedWhole(
             DecisionBuilder builder, ControllerRequests.AlterPartition request, Outcome why) {

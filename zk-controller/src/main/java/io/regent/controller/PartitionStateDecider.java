@@ -25,7 +25,7 @@ final class PartitionStateDecider {
     private final ControllerSettings settings;
     private final ClusterImage image;
     private final Restarts restarts;
-    /** In-sync lists whose members are all online, and the replicas among which they are. */
+    /** ISRs whose members are all online, each with its replica list. */
     private final Map<Replicas, Replicas> onlineIsrs = new HashMap<>();
 
     /** Begins with the image that the builder has, in a step in which no broker has restarted. */
@@ -78,8 +78,7 @@ final class PartitionStateDecider {
     }
 
     /**
-     * Whether {@link #decide} would certainly leave this partition as it is. A quick check, which may be false for such a
-     * partition, too.
+     * Whether {@link #decide} would certainly leave this partition as it is. A quick check that may return false negatives.
      */
     boolean isSettled(TopicImage topic, int partition) {
         PartitionState state = topic.state(partition);
@@ -118,7 +117,7 @@ final class PartitionStateDecider {
     }
 
     /**
-     * Gives a partition this assignment, or where all of the target is in sync already, the target alone. Its leader
+     * Gives a partition this assignment, or only its target if all target replicas are already in sync. Its leader
      * epoch rises, so that its replicas accept the LeaderAndIsr. Not for topics that are being deleted.
      */
     void reassign(PartitionId partition, Assignment wanted) {
@@ -141,7 +140,7 @@ final class PartitionStateDecider {
                 .ifPresentOrElse(result -> builder.elect(partition, result), () -> elect(partition, replicas, state));
     }
 
-    /** The replicas that must be stopped when only these are left: a registered broker may continue to lead in an old epoch. */
+    /** The replicas that must be stopped when only these remain: a registered broker may continue to lead in an old epoch. */
     private Replicas stopping(PartitionId partition, Replicas left) {
         Assignment before = builder.assignment(partition);
         return builder.state(partition).exists()

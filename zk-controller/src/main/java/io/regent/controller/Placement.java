@@ -12,9 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Where the replicas of new partitions go, by Kafka's own scheme: leaders go round the brokers, followers follow at a
- * distance that grows with each round, so that a broker's partitions fall back on many others; and each replica of a
- * partition stands in another rack while there are racks without one (KIP-36). Pure.
+ * Places the replicas of new partitions by Kafka's scheme. Leaders are assigned round-robin, and followers with a shift that
+ * grows each round, so that a broker's partitions fail over to many others. Replicas are spread over all racks (KIP-36). Pure.
  */
 final class Placement {
 
@@ -114,7 +113,7 @@ final class Placement {
         }
     }
 
-    /** The broker that is {@code distance + step} after the leader's, the leader's own left out. */
+    /** The broker {@code distance + step} positions after the leader, skipping the leader itself. */
     private int followerIndex(int leaderIndex, int distance, int step) {
         int others = brokers.size() - 1;
         return (leaderIndex + 1 + Math.floorMod(distance + step, others)) % brokers.size();

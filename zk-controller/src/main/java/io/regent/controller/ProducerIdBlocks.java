@@ -72,8 +72,8 @@ final class ProducerIdBlocks {
     }
 
     /**
-     * The znode was read: another client may have written, repaired or deleted it. What this term wrote itself may not be read yet; where
-     * that is its first, the znode seems gone until it is read again.
+     * The znode was read: another client may have written, repaired or deleted it. The read may predate this term's own write; if
+     * that write created the znode, it seems missing until it is read again.
      */
     Decision observed(ClusterImage now, Event.ProducerIdsObserved event) {
         boolean isNews = !event.last().exists()

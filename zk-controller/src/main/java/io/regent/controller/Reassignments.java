@@ -25,16 +25,15 @@ import java.util.function.Consumer;
 /**
  * Reassignments (KIP-455): started, replaced and cancelled by clients or by {@code /admin/reassign_partitions}. Pure.
  *
- * <p>All there is to know of one stands in the topic's znode: its replicas are the target, followed by those that will be
- * removed. It ends when all of the target is in the ISR, which {@link PartitionStateDecider} sees to; so a new term continues
- * where the last one was.
+ * <p>A reassignment's whole state is in the topic's znode, so a new term can resume it: the replicas are the target, followed by
+ * those to be removed. {@link PartitionStateDecider} completes it when all target replicas are in the ISR.
  */
 final class Reassignments {
 
-    /** What a partition's number and brackets take in each of the three parts of a topic's znode, at most. */
+    /** The most bytes of a partition's number and brackets in each of the three parts of a topic's znode. */
     private static final int PARTITION_BYTES = 3 * 14;
 
-    /** What a broker id and its comma take, at most. */
+    /** The most bytes of a broker id and its comma. */
     private static final int ID_BYTES = 11;
 
     private final ControllerSettings settings;
@@ -70,7 +69,7 @@ final class Reassignments {
         return new DecisionBuilder(now, term).build(new ControllerResponse.ReassignmentsListed(running));
     }
 
-    /** A tool wrote {@code /admin/reassign_partitions}, or a write to it was seen. What it wants is newer than what runs. */
+    /** A tool wrote {@code /admin/reassign_partitions}, or a write to it was seen. Its targets replace those of running reassignments. */
     Decision observed(ClusterImage now, Event.ReassignmentsObserved event) {
         if (!event.orders().isNewerThan(now.reassignmentZnode())) {
             return new DecisionBuilder(now, term).build();
@@ -82,7 +81,7 @@ final class Reassignments {
         return builder.build();
     }
 
-    /** Starts what the znode wants and does not run yet; what cannot be started is logged, and dropped as the step ends. */
+    /** Starts the znode's reassignments that are not running yet. Invalid ones are logged, and dropped at the end of the step. */
     static void startRequested(DecisionBuilder builder, PartitionStateDecider decider, ClusterImage image) {
         Step step = new Step(decider, image);
         WarningList warnings = new WarningList();
@@ -97,7 +96,7 @@ final class Reassignments {
         warnings.addTo(builder);
     }
 
-    /** One step in the making; each partition comes up in it once. */
+    /** A step under construction; it handles each partition once. */
     private static final class Step {
         private final PartitionStateDecider decider;
         private final ClusterImage now;
@@ -127,7 +126,7 @@ final class Reassignments {
             return outcome;
         }
 
-        /** Whether the topic's znode still fits with what this step adds to it, counted rather too high than too low. */
+        /** Whether the topic's znode still fits with what this step adds to it, by a conservative estimate. */
         private boolean fits(PartitionId partition, Assignment next) {
             int before = znodeBytes.computeIfAbsent(
                     partition.topic(),

@@ -11,7 +11,7 @@ final class ReplicaLists {
 
     private ReplicaLists() {}
 
-    /** Why these lists cannot be the replicas of a new topic; empty when they can: brokers that are away may be named. */
+    /** Why these lists cannot be the replicas of a new topic; empty when they can: offline brokers are allowed. */
     static Optional<String> faultOfNewTopic(
             Collection<List<Integer>> lists, int replicationFactor, ClusterImage image) {
         return faultOfShape(lists, replicationFactor)

@@ -39,10 +39,7 @@ final class TopicChanges {
         ImageEditor asZooKeeperHolds = now.edit();
         event.topics().forEach(seen -> learn(asZooKeeperHolds, now, seen));
         DecisionBuilder builder = new DecisionBuilder(asZooKeeperHolds.image(), term);
-        // A request to delete a topic does not apply to a new topic of that name, and a marker does not say for which
-        // it
-        // was
-        // made.
+        // A marker does not name the topic id, and must not delete a new topic of the same name.
         event.topics().stream()
                 .filter(seen -> now.isBeingDeleted(seen.name()))
                 .filter(seen -> kind(now, seen) == Kind.REPLACED || kind(now, seen) == Kind.CREATED)

@@ -174,7 +174,7 @@ final class TopicCreation {
                         topic.assignments().values().stream().map(Replicas::of).toList()));
     }
 
-    /** A znode that ZooKeeper refuses would cost the term, so its size is looked at before. */
+    /** A write that ZooKeeper rejects would end the term, so the znode's size is checked first. */
     private static Plan checkSize(NewTopic topic, Plan plan) {
         byte[] znode = TopicZnode.encode(topic.random().id(), plan.assignments().toArray(Assignment[]::new));
         if (znode.length > WriteLimits.MAX_ZNODE_BYTES) {

@@ -68,7 +68,7 @@ final class TopicDeletions {
         return Outcome.OK;
     }
 
-    /** The markers are now these: some may have been set by tools, or by an earlier term. */
+    /** Replaces the set of deletion markers. Some may have been set by tools, or by an earlier term. */
     Decision observed(ClusterImage now, Event.DeletionsObserved event) {
         ClusterImage asZooKeeperHolds = withMarkers(now, event.topics());
         DecisionBuilder builder = new DecisionBuilder(asZooKeeperHolds, term);
@@ -174,7 +174,7 @@ final class TopicDeletions {
                 .putDeletion(topic.name(), progress.done(topic.id()));
     }
 
-    /** Brokers went away: where a deletion waited only for replicas there that a reassignment had removed, it ends. */
+    /** Brokers went offline. A deletion completes if it waited only for replicas on them that a reassignment had removed. */
     static void brokersGone(DecisionBuilder builder, ClusterImage now) {
         now.deletions()
                 .forEach((name, progress) -> now.topic(name)

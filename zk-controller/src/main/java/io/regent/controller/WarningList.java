@@ -3,7 +3,7 @@ package io.regent.controller;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a person should read in the log after one step. One event may name thousands of partitions; the log names a few. */
+/** The warnings of one step. One event may name thousands of partitions; the log names a few. */
 final class WarningList {
 
     private static final int MAX_NAMED = 20;

@@ -27,8 +27,8 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>A leader, a leader epoch or a replica set changed: LeaderAndIsr to the live replicas, UpdateMetadata to all.
- *   <li>A replica was removed by a reassignment: StopReplica to it, which deletes its log; again where its broker starts
- *       before it has applied them.
+ *   <li>A replica was removed by a reassignment: StopReplica to it, which deletes its log; again if its broker restarts before
+ * deleting it.
  *   <li>A leader wrote a state itself: UpdateMetadata to all.
  *   <li>A broker has lost a log directory: LeaderAndIsr of all it holds, whose response names what is gone.
  *   <li>Only the ISR changed: UpdateMetadata to all; the leader learns it from the response to its AlterPartition.
@@ -354,7 +354,7 @@ public final class BrokerNotifications {
         }
     }
 
-    /** Announcements in the making. */
+    /** Announcements under construction. */
     private final class Parts {
         private final SortedMap<Integer, PartitionSet.Builder> leaderAndIsr = new TreeMap<>();
         /** Instead of {@code leaderAndIsr}, for brokers that get everything at once. */

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 
 /**
  * Makes the writes that store the claims of one decision. A partition's claims go into the same commit as its state. A group whose
- * partitions are spread over several commits is written with each, and has the old claims of the partitions that come later. Pure in
- * what it makes; used by one thread.
+ * partitions are spread over several commits is written with each, and has the old claims of the partitions that come later. Its
+ * results are pure; used by one thread.
  */
 final class ClaimWrites {
 

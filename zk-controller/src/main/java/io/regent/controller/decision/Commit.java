@@ -9,8 +9,8 @@ import java.util.List;
  * @param announcements to be sent when these writes, and those of the decision's commits before this one, are durable
  * @param followersOnly whether it only writes states of partitions that keep their leader; it may wait until the new leaders are announced
  * @param endsPortion whether brokers get time to carry it out before the next one is written
- * @param afterAllBefore whether it may be written only when all earlier commits are durable: no version would make it fail if one of
- *     them does
+ * @param afterAllBefore whether it may be written only when all earlier commits are durable: it checks no version that would make
+ *     it fail along with them
  */
 public record Commit(
         List<Write> writes,

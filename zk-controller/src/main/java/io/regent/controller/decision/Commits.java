@@ -21,20 +21,19 @@ import java.util.stream.Stream;
 /**
  * Divides a decision into commits: small enough for ZooKeeper, each with what may be announced once it is durable, in an
  * order in which a crash between any two leaves nothing that the next term cannot continue from. Each commit is made when it
- * is taken, so that the first is on its way to ZooKeeper before the last exists. Pure in what it makes; used for one
+ * is taken, so that the first is on its way to ZooKeeper before the last exists. Its results are pure; used for one
  * decision, by one thread.
  *
- * <p>The active controller and the live brokers are announced first, as this needs no write. Then topics, each before its partitions; and
- * of the partitions of all of them first those that get another leader, as no client can write to these until then. Topics
- * that are gone are deleted after those and the requested reassignments; then come the known brokers, the cluster-wide znodes,
- * and the admin requests and notifications
- * that are done with. What else is sent to brokers comes last.
+ * <p>The active controller and the live brokers are announced first, as this needs no write. Topics follow, each before its
+ * partitions. Partitions that get a new leader go first, because clients cannot write to them until then. Then come the requested
+ * reassignments, deleted topics, the known brokers, the cluster-wide znodes, and the admin requests and notifications that are
+ * handled. All other announcements come last.
  */
 public final class Commits implements Iterator<Commit> {
 
     /**
-     * A controlled shutdown changes its partitions in about so many portions. A partition takes no writes until all its replicas have their
-     * new roles, and that takes the longer the more partitions change with it.
+     * A controlled shutdown changes its partitions in about this many portions. A partition accepts no writes until all its
+     * replicas have their new roles, which takes longer when more partitions change with it.
      */
     private static final int SHUTDOWN_PORTIONS = 8;
 
@@ -46,9 +45,9 @@ public final class Commits implements Iterator<Commit> {
     private final BrokerNotifications notifications;
     private final PartitionSet touched;
     private final ClaimWrites claims;
-    /** What each part of the decision adds to the commits, in order; the topics are so many parts. */
+    /** What each part of the decision adds to the commits, in order; each topic is one part. */
     private final Iterator<Runnable> parts;
-    /** Made and not yet taken: what a single part made. */
+    /** The commits of the current part that are not consumed yet. */
     private final Deque<Commit> made = new ArrayDeque<>();
 
     private List<Write> writes = new ArrayList<>();
@@ -154,7 +153,7 @@ public final class Commits implements Iterator<Commit> {
         }
     }
 
-    /** Begins the next portion unless so many partitions fit into this one. */
+    /** Begins the next portion unless this many partitions fit into this one. */
     private void reserveInPortion(int count) {
         if (changedInPortion > 0 && count > portion - changedInPortion) {
             close(true);

@@ -14,7 +14,7 @@ public sealed interface Write {
     /** The znode that is written. */
     String path();
 
-    /** How many bytes of a request this takes, about. */
+    /** The approximate size in a request, in bytes. */
     default int sizeBytes() {
         return OVERHEAD_BYTES + path().length();
     }
@@ -69,6 +69,6 @@ public sealed interface Write {
         }
     }
 
-    /** Deletes a znode and whatever is below it, children first; the store expands it. Nothing there is fine. */
+    /** Deletes a znode and whatever is below it, children first; the store expands it. A missing znode is not an error. */
     record DeleteTree(String path) implements Write {}
 }

@@ -6,7 +6,7 @@ public final class WriteLimits {
     /** The bytes of one znode: below jute.maxbuffer's default of 1,048,575, less path, ACL and the rest of a multi. */
     public static final int MAX_ZNODE_BYTES = 900_000;
 
-    /** The fewest bytes that a partition takes in its topic's znode are nine, so more need not be encoded to know. */
+    /** A partition takes at least nine bytes in its topic's znode, so a larger topic is rejected without encoding it. */
     public static final int MAX_TOPIC_PARTITIONS = MAX_ZNODE_BYTES / 9;
 
     /** The bytes of one multi: half of the default, so that counting by the byte is not needed. */

@@ -89,7 +89,7 @@ public final class ZnodeChanges {
         return topic.isPresent() ? topic.get().state(partition) : PartitionState.NONE;
     }
 
-    /** What of a topic must go: all of it, or only a marker that means nothing, or came back. The marker goes last. */
+    /** Deletes a whole topic, or only a deletion marker that is invalid or has reappeared. The marker is deleted last. */
     static List<Write> deletes(String name, ClusterDelta delta) {
         boolean topicBefore = delta.before().topic(name).isPresent();
         boolean topicAfter = delta.after().topic(name).isPresent();
@@ -127,7 +127,7 @@ public final class ZnodeChanges {
     }
 
     /**
-     * The known brokers, but these restarted ones as they were. It goes first, so that the next term can tell that the states after
+     * The known brokers, with the old entries of the restarted ones. Written first, so that the next term can tell that the states after
      * it were written by a controller that keeps this record.
      */
     static List<Write> ofKnownBrokersExcept(Set<Integer> restarted, ClusterDelta delta) {

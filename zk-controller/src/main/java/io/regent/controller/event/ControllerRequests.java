@@ -29,7 +29,7 @@ public final class ControllerRequests {
      * @param replicationFactor how many replicas each, or {@link #DEFAULT} for the node's default
      * @param assignments the replicas by partition where the client places them itself; else empty
      * @param config the overrides of its configuration
-     * @param configOutcome what the edge, which knows Kafka's configuration keys, found about the overrides
+     * @param configOutcome the result of validating the overrides, for which the core lacks Kafka's configuration keys
      * @param random chosen outside of the core, which knows no randomness
      */
     public record NewTopic(
@@ -106,7 +106,7 @@ public final class ControllerRequests {
     /**
      * Elect leaders. The response is {@link ControllerResponse.LeadersElected}.
      *
-     * @param partitions which, as the client named them, be there such partitions or not; empty for all of the cluster
+     * @param partitions which, as the client named them, whether they exist or not; empty for all of the cluster
      */
     public record ElectLeaders(ElectionType type, Optional<SortedSet<PartitionId>> partitions)
             implements Event.Request {}
@@ -121,7 +121,7 @@ public final class ControllerRequests {
     /**
      * Which partitions are being reassigned (KIP-455). The response is {@link ControllerResponse.ReassignmentsListed}.
      *
-     * @param partitions which to look at, as the client named them, be there such partitions or not; empty for all of the
+     * @param partitions which to look at, as the client named them, whether they exist or not; empty for all of the
      *     cluster
      */
     public record ListReassignments(Optional<SortedSet<PartitionId>> partitions) implements Event.Request {}
@@ -164,7 +164,7 @@ public final class ControllerRequests {
     }
 
     /**
-     * A broker wants to shut down, and its leaders moved away first. The response is {@link ControllerResponse.ShutdownProgress}.
+     * A broker requests a controlled shutdown. The response is {@link ControllerResponse.ShutdownProgress}.
      *
      * @param brokerEpoch its broker epoch, or {@link #ANY_EPOCH} from brokers that do not send it
      */

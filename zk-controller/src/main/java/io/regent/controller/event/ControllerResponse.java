@@ -45,7 +45,7 @@ public sealed interface ControllerResponse {
     record ReassignmentsListed(SortedMap<PartitionId, Assignment> partitions) implements ControllerResponse {}
 
     /**
-     * What came of AlterPartition.
+     * The result of AlterPartition.
      *
      * @param outcome of the whole request; when it is not OK there are no partitions
      * @param partitions one result per partition, in the order of the request
@@ -53,7 +53,7 @@ public sealed interface ControllerResponse {
     record PartitionsAltered(Outcome outcome, List<AlteredPartition> partitions) implements ControllerResponse {}
 
     /**
-     * What came of one partition's change.
+     * The result for one partition.
      *
      * @param topic the topic as the leader named it
      * @param state the state that holds now; {@link PartitionState#NONE} when refused

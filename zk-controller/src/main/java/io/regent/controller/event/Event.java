@@ -26,7 +26,7 @@ import java.util.SortedMap;
 /** Something that happened, or was {@linkplain Request requested}: the controller decides one at a time. Immutable. */
 public sealed interface Event {
 
-    /** Whether older events of its kind, which still wait, are dropped, as this one has all that they have. Never so for requests. */
+    /** Whether this event supersedes queued events of its kind. Never true for requests. */
     default boolean replacesOlder() {
         return true;
     }
@@ -45,7 +45,7 @@ public sealed interface Event {
             this(loaded, newIds, StoredHistory.NONE);
         }
 
-        /** The same over topics that all have their ids. */
+        /** The same, when all topics have ids. */
         public ClusterLoaded(ClusterImage loaded) {
             this(loaded, Collections.emptySortedMap());
         }
@@ -55,7 +55,7 @@ public sealed interface Event {
      * The registrations under {@code /brokers/ids}, all of them, from one reading. An observation replaces older ones
      * that still wait.
      *
-     * @param brokers those that live
+     * @param brokers the live brokers
      * @param suspected the ids of those that a failure detector holds dead while their ZooKeeper session lasts; that may
      *     turn out to be wrong. All other brokers are gone
      */
@@ -65,7 +65,7 @@ public sealed interface Event {
             suspected = Set.copyOf(suspected);
         }
 
-        /** All that are registered live. */
+        /** All registered brokers are live. */
         public BrokersObserved(List<BrokerRegistration> brokers) {
             this(brokers, Set.of());
         }
@@ -95,8 +95,8 @@ public sealed interface Event {
     }
 
     /**
-     * Topics' znodes that are not as they were, from one reading; also when it was this term that wrote them. One that
-     * waits is not replaced by another, as each says only what changed.
+     * Topic znodes that have changed, from one read, including this term's own writes. A queued event is not superseded, since
+     * each holds only changes.
      */
     record TopicsObserved(List<ObservedTopic> topics) implements Event {
         public TopicsObserved {

@@ -162,8 +162,7 @@ final class BrokerChannel {
             if (suspected) {
                 allAcknowledged();
             } else if (!ready || inFlight != null) {
-                // After a network outage, TCP itself may wait for many seconds before it repeats a handshake or a
-                // request.
+                // After a network outage, TCP may wait many seconds before it retransmits.
                 moveTo(endpoint);
             }
         });

@@ -200,8 +200,7 @@ public final class BrokerChannels implements BrokerLink {
         TermContext current = context;
         PartitionSet unserved = unserved(announcements);
         long deletions = current.deletedTopics().record(announcements);
-        // Counts as pending itself until every channel has its part; otherwise AllAcknowledged could be reported too
-        // early.
+        // Counts as pending itself until every channel has its part; otherwise AllAcknowledged could come too early.
         current.add();
         synchronized (distributing) {
             addressed.stream()

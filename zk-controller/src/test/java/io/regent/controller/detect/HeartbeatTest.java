@@ -197,7 +197,7 @@ class HeartbeatTest {
         assertThat(next()).isInstanceOfSatisfying(Dead.class, dead -> {
             assertThat(dead.brokerId()).isEqualTo(2);
             assertThat(dead.brokerEpoch()).isEqualTo(77);
-            assertThat(dead.evidence()).contains("accepts connections", "not answered");
+            assertThat(dead.evidence()).contains("accepts connections", "did not respond");
         });
     }
 

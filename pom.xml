@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Regent</name>
-  <description>A Kafka-compatible broker cluster ruled by a ZooKeeper-elected controller</description>
+  <description>A Kafka-compatible broker cluster with a ZooKeeper-elected controller</description>
 
   <licenses>
     <license>
@@ -40,7 +40,7 @@
     <!-- The time of all files in archives: the same sources make the same package. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>21</maven.compiler.release>
-    <!-- Who skips tests means all of them; failsafe reads only its own property. -->
+    <!-- -DskipTests skips integration tests too; failsafe reads only its own property. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
 
@@ -64,9 +64,9 @@
     <selenium.version>4.53.0</selenium.version>
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.102.0</palantir.version>
-    <!-- A hung test must end. What is set up for a whole class may first have the classes of all nodes archived. -->
+    <!-- A hung test must end. The set-up of a test class may first have to record the class archive. -->
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dregent.no.warm.up=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
-    <!-- Tests tagged so take minutes each and have a command of their own: mvn verify -Plong -->
+    <!-- Tests with this tag take minutes each and have a command of their own: mvn verify -Plong -->
     <test.excluded>long</test.excluded>
   </properties>
 

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>broker</artifactId>
   <name>Regent :: broker</name>
-  <description>A Kafka broker under the term</description>
+  <description>A Kafka-compatible broker</description>
 
   <dependencies>
     <dependency>

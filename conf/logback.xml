@@ -43,14 +43,14 @@
 
   <!-- ZooKeeper prints its whole environment at INFO, Kafka's clients their whole configuration. -->
   <logger name="org.apache.zookeeper" level="${regent.log.level.libraries:-WARN}"/>
-  <!-- One stack trace a second for as long as ZooKeeper is away; who needs it says so in a line of its own. -->
+  <!-- One stack trace a second while ZooKeeper is unreachable; Regent logs the outage in one line. -->
   <logger name="org.apache.zookeeper.ClientCnxn" level="ERROR"/>
   <logger name="org.apache.curator" level="${regent.log.level.libraries:-WARN}"/>
   <!-- Stack traces of connection failures, which the caller reports in one line. -->
   <logger name="org.apache.curator.framework.imps" level="OFF"/>
   <logger name="org.apache.kafka.clients" level="${regent.log.level.libraries:-WARN}"/>
   <logger name="org.apache.kafka.common" level="${regent.log.level.libraries:-WARN}"/>
-  <!-- It says of each partition of __consumer_offsets that it has nothing to unload. -->
+  <!-- Logs a line for each partition of __consumer_offsets, even if there is nothing to unload. -->
   <logger name="org.apache.kafka.coordinator.group.runtime" level="${regent.log.level.libraries:-WARN}"/>
   <logger name="io.netty" level="${regent.log.level.libraries:-WARN}"/>
 

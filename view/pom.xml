@@ -8,7 +8,7 @@
   </parent>
   <artifactId>view</artifactId>
   <name>Regent :: view</name>
-  <description>What people and their tools look at: metrics, health, the live page</description>
+  <description>Monitoring: metrics, health, the live page</description>
 
   <dependencies>
     <dependency>

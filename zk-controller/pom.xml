@@ -8,7 +8,7 @@
   </parent>
   <artifactId>zk-controller</artifactId>
   <name>Regent :: zk-controller</name>
-  <description>Decisions, and the term</description>
+  <description>The controller, and access to ZooKeeper</description>
 
   <dependencies>
     <dependency>

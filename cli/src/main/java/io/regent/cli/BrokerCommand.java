@@ -19,19 +19,19 @@ import picocli.CommandLine.Spec;
         name = "broker",
         description = {
             "Run one broker in the foreground, until Ctrl-C or SIGTERM.",
-            "Both are a controlled shutdown: other brokers take over its partitions first."
+            "Both trigger a controlled shutdown: other brokers take over its partitions first."
         })
 final class BrokerCommand implements Runnable {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "A properties file with Kafka's own keys (default: conf/server.properties).")
+            description = "A properties file with Kafka's broker keys (default: conf/server.properties).")
     private Path file;
 
     @Option(
             names = "--override",
             paramLabel = "KEY=VALUE",
-            description = "Replaces a key of the file; may be repeated.")
+            description = "Override a key of the file; may be repeated.")
     private Map<String, String> overrides = new LinkedHashMap<>();
 
     @Spec

@@ -18,7 +18,7 @@ final class Halt implements Consumer<String> {
     private final byte[] withoutMemory = line("it has run out of memory");
 
     Halt() {
-        // Has the JVM load the classes of halt now, while there is memory for that.
+        // Loads the classes that halting needs now, while there is memory for them.
         runtime.removeShutdownHook(new Thread(() -> {}));
     }
 
@@ -36,7 +36,7 @@ final class Halt implements Consumer<String> {
         try {
             err.write(line);
         } catch (IOException e) {
-            // Without standard error, the exit code says it.
+            // Standard error is unavailable; the exit code still reports the failure.
         } finally {
             runtime.halt(Main.FAILURE);
         }

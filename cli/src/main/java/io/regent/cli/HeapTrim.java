@@ -18,13 +18,13 @@ final class HeapTrim {
     /** A collection takes about a millisecond a megabyte; more would pause a broker for too long. */
     static final long MAX_USED_BYTES = 192L << 20;
 
-    /** Less heap than this is not worth a pause. */
+    /** A smaller heap does not justify a pause. */
     static final long WORTH_BYTES = 32L << 20;
 
     /** A node that allocates no more than this in a period has nothing to do. */
     static final long QUIET_BYTES = 2L << 20;
 
-    /** A takeover has shorter pauses between its parts. */
+    /** The period is longer than the pauses within a takeover. */
     static final int QUIET_PERIODS = 2;
 
     /** The committed heap after the last trim. */
@@ -44,7 +44,7 @@ final class HeapTrim {
         Thread.ofPlatform().daemon().name("heap-trim").start(() -> new HeapTrim().watch());
     }
 
-    @SuppressWarnings("InfiniteLoopStatement") // As long as the JVM, of which this thread is a daemon.
+    @SuppressWarnings("InfiniteLoopStatement") // This daemon thread ends with the JVM.
     private void watch() {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         while (true) {
@@ -57,7 +57,7 @@ final class HeapTrim {
         }
     }
 
-    /** Whether to collect now; asked once a period. */
+    /** Whether to collect now; called once per period. */
     boolean isDue(long usedBytes, long committedBytes) {
         // Less than before means that the node has allocated enough for a collection.
         boolean quiet = usedBytes >= lastUsedBytes && usedBytes - lastUsedBytes <= QUIET_BYTES;

@@ -23,7 +23,7 @@ final class HelpCommand implements Runnable {
         for (String name : names) {
             CommandLine subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {
-                throw new CommandFailure("there is no command " + String.join(" ", names));
+                throw new CommandFailure("unknown command: " + String.join(" ", names));
             }
             command = subcommand;
         }

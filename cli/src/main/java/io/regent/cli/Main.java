@@ -109,7 +109,7 @@ public final class Main {
         if (isForTheUser(e)) {
             err.println(command + ": " + oneLine(e.getMessage()));
         } else {
-            err.println(command + ": a defect in Regent: " + e);
+            err.println(command + ": internal error: " + e);
             e.printStackTrace(err);
         }
         return FAILURE;

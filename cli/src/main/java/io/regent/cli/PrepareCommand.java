@@ -7,13 +7,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code regent prepare}: has the JVM store what every start and failover needs. */
+/** {@code regent prepare}: records the class archive that makes starts and failovers fast. */
 @Command(
         name = "prepare",
         description = {
-            "Make all later starts on this Java faster. Worth it once after an upgrade of Regent or of Java.",
-            "A small cluster starts and fails over in a JVM that stores what it has loaded, in REGENT_CACHE_DIR or ~/.cache/regent.",
-            "The first local cluster does the same."
+            "Speed up all later starts on this Java. Run it once after upgrading Regent or Java.",
+            "It starts a small cluster, fails it over, and archives the loaded classes in REGENT_CACHE_DIR or ~/.cache/regent.",
+            "Starting the first local cluster does this automatically."
         })
 public final class PrepareCommand implements Runnable {
     @Spec
@@ -22,8 +22,9 @@ public final class PrepareCommand implements Runnable {
     @Override
     public void run() {
         PrintWriter out = spec.commandLine().getOut();
-        ClassArchive archive =
-                ClassArchive.current().orElseThrow(() -> new CommandFailure("only bin/regent knows where to store it"));
+        ClassArchive archive = ClassArchive.current()
+                .orElseThrow(() -> new CommandFailure(
+                        "the location of the class archive is unknown; run this command through bin/regent"));
         archive.record(out::println);
         out.println("Prepared: " + archive.file());
     }

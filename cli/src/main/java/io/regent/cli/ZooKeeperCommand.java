@@ -18,13 +18,13 @@ final class ZooKeeperCommand implements Runnable {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "ZooKeeper's own properties file (default: conf/zookeeper.properties).")
+            description = "A ZooKeeper properties file (default: conf/zookeeper.properties).")
     private Path file;
 
     @Option(
             names = "--override",
             paramLabel = "KEY=VALUE",
-            description = "Replaces a key of the file; may be repeated.")
+            description = "Override a key of the file; may be repeated.")
     private Map<String, String> overrides = new LinkedHashMap<>();
 
     @Spec

@@ -68,7 +68,7 @@ class CommandLineTest {
             value = {
                 "''                             | regent: a command is missing",
                 "nonsense                       | regent: Unmatched argument at index 0: 'nonsense'",
-                "help nonsense                  | regent help: there is no command nonsense",
+                "help nonsense                  | regent help: unknown command: nonsense",
                 "cluster                        | regent cluster: a subcommand is missing",
                 "cluster up --brokers=many      | regent cluster up: Invalid value for option '--brokers'",
                 "cluster up --brokers=0         | regent cluster up: --brokers must be between 1 and 64, not 0",

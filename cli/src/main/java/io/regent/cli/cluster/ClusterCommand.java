@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cluster",
         description =
-                "Start a local cluster, and kill and restart its nodes: a ZooKeeper and brokers, each a process of its own.",
+                "Start a local cluster, and kill and restart its nodes: ZooKeeper and brokers, each in its own process.",
         subcommands = {UpCommand.class, StatusCommand.class, KillCommand.class, StartCommand.class, DownCommand.class})
 public final class ClusterCommand implements Runnable {
     @Spec

@@ -5,12 +5,9 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -27,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The files of a local cluster: where each node keeps its data and log, and the properties files.
@@ -44,7 +42,7 @@ public record ClusterFiles(Path directory) {
 
     /**
      * @throws CommandFailure when a new cluster's path has a comma, which brokers take for a separator of two directories. An
-     *     existing cluster with such a path goes on: its only broker uses both directories
+     *     existing cluster with such a path keeps working: its only broker uses both directories
      */
     public ClusterFiles {
         directory = directory.toAbsolutePath().normalize();
@@ -296,7 +294,7 @@ public record ClusterFiles(Path directory) {
     public void purge(ClusterState state) {
         try {
             for (NodeName node : nodesWithFiles(state)) {
-                deleteTree(of(node));
+                Utils.delete(of(node).toFile());
             }
             Files.deleteIfExists(directory.resolve(STATE + ClusterState.UNFINISHED));
             Files.deleteIfExists(state());
@@ -319,38 +317,5 @@ public record ClusterFiles(Path directory) {
             }
         }
         return nodes;
-    }
-
-    /** Deletes a directory tree, if it exists, without following links. */
-    static void deleteTree(Path root) throws IOException {
-        try {
-            Files.walkFileTree(root, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.deleteIfExists(file);
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
-                    if (e instanceof NoSuchFileException) {
-                        return FileVisitResult.CONTINUE;
-                    }
-                    throw e;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path directory, IOException e) throws IOException {
-                    if (e != null) {
-                        throw e;
-                    }
-                    Files.deleteIfExists(directory);
-                    return FileVisitResult.CONTINUE;
-                }
-            });
-        } catch (NoSuchFileException e) {
-            // It does not exist, as wanted.
-            return;
-        }
     }
 }

@@ -20,7 +20,7 @@ final class ClusterOptions {
             names = "--dir",
             paramLabel = "DIR",
             description =
-                    "Where the cluster keeps its data, logs and state (default: data/cluster, in a clone the one beside bin).")
+                    "Where the cluster keeps its data, logs and state (default: ./data/cluster; in a source checkout, under its root).")
     private Path directory;
 
     ClusterFiles files() {
@@ -35,7 +35,7 @@ final class ClusterOptions {
     LocalCluster requireCluster() {
         return cluster()
                 .orElseThrow(() -> new CommandFailure(
-                        "there is no cluster in " + files().directory() + " (regent cluster up makes one)"));
+                        "there is no cluster in " + files().directory() + " (regent cluster up creates one)"));
     }
 
     LocalCluster of(ClusterFiles files, ClusterState state) {

@@ -96,7 +96,7 @@ final class ClusterTable {
                 "Try next:",
                 "  kcat -b " + cluster.bootstrap() + " -L",
                 "  " + asTyped.apply("kill") + " controller      # then: " + asTyped.apply("status"),
-                "  " + asTyped.apply("start") + " 1              # a killed broker comes back",
+                "  " + asTyped.apply("start") + " 1              # restart a killed broker",
                 "  " + asTyped.apply("kill") + " leader-of orders-0 --signal STOP",
                 "  " + asTyped.apply("down") + "                 # or down --purge, to delete its data");
     }

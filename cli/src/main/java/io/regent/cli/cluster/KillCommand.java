@@ -53,8 +53,8 @@ final class KillCommand implements Runnable {
             cluster.signal(node, signal);
             boolean ends = signal == Signal.KILL || signal == Signal.TERM;
             if (ends && !cluster.awaitEnd(node, END_TIMEOUT_MS)) {
-                throw new CommandFailure(node.displayName() + " (pid " + pid + ") still runs " + END_TIMEOUT_MS / 1000
-                        + " s after " + signal);
+                throw new CommandFailure(node.displayName() + " (pid " + pid + ") is still running "
+                        + END_TIMEOUT_MS / 1000 + " s after " + signal);
             }
             spec.commandLine()
                     .getOut()
@@ -65,9 +65,9 @@ final class KillCommand implements Runnable {
 
     private String next(NodeName node) {
         return switch (signal) {
-            case STOP -> "; let it go on with: " + options.asTyped("kill") + " " + name(node) + " --signal CONT";
+            case STOP -> "; resume it with: " + options.asTyped("kill") + " " + name(node) + " --signal CONT";
             case CONT -> "";
-            case KILL, TERM -> "; bring it back with: " + options.asTyped("start") + " " + name(node);
+            case KILL, TERM -> "; restart it with: " + options.asTyped("start") + " " + name(node);
         };
     }
 

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 
 /**
@@ -94,14 +96,14 @@ public final class LocalCluster {
         return state.processOf(node)
                 .filter(process -> ProcessTable.stateOf(process).alive())
                 .map(NodeProcess::pid)
-                .orElseThrow(() -> new CommandFailure(node.displayName() + " does not run"));
+                .orElseThrow(() -> new CommandFailure(node.displayName() + " is not running"));
     }
 
     /** @throws CommandFailure naming the port and its node, when one of the ports is taken */
     public void requireFreePorts(List<NodeName> wanted) {
         for (NodeName node : wanted) {
             if (!FreePorts.isFree(portOf(node))) {
-                throw new CommandFailure("port " + portOf(node) + " is taken, and " + node.displayName()
+                throw new CommandFailure("port " + portOf(node) + " is already in use, and " + node.displayName()
                         + " needs it (choose another with " + (node.isBroker() ? "--port" : "--zookeeper-port") + ")");
             }
         }
@@ -132,7 +134,7 @@ public final class LocalCluster {
         try {
             if (!process.waitFor(GRACE_MS, TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
-                throw new CommandFailure("the preparation of " + node.displayName() + " did not end within "
+                throw new CommandFailure("the preparation of " + node.displayName() + " did not finish within "
                         + GRACE_MS / 1_000 + " s (log: " + files.log(node) + ")");
             }
         } catch (InterruptedException e) {
@@ -173,10 +175,10 @@ public final class LocalCluster {
         try {
             CompletableFuture.allOf(ends).get(timeoutMs, TimeUnit.MILLISECONDS);
             return true;
-        } catch (java.util.concurrent.TimeoutException e) {
+        } catch (TimeoutException e) {
             return nodes.stream().noneMatch(node -> stateOf(node).alive());
-        } catch (java.util.concurrent.ExecutionException e) {
-            throw new IllegalStateException("the end of a process cannot fail", e);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("unexpected error while waiting for a process to exit", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -8,7 +8,7 @@ package io.regent.cli.cluster;
  * @param brokerId the broker's id, or the negative number of a ZooKeeper server
  */
 public record NodeName(int brokerId) {
-    /** The first ZooKeeper server of a local cluster, and mostly the only one. */
+    /** The first ZooKeeper server of a local cluster, and usually the only one. */
     public static final NodeName ZOOKEEPER = new NodeName(-1);
 
     private static final String ZOOKEEPER_TEXT = "zookeeper";
@@ -18,14 +18,14 @@ public record NodeName(int brokerId) {
     /** A server of an ensemble, counted from 1. */
     public static NodeName zooKeeper(int number) {
         if (number < 1) {
-            throw new IllegalArgumentException("ZooKeeper servers are counted from 1: " + number);
+            throw new IllegalArgumentException("ZooKeeper servers are numbered from 1: " + number);
         }
         return new NodeName(-number);
     }
 
     public static NodeName broker(int id) {
         if (id < 0) {
-            throw new IllegalArgumentException("a broker id is not negative: " + id);
+            throw new IllegalArgumentException("a broker id must not be negative: " + id);
         }
         return new NodeName(id);
     }
@@ -41,7 +41,7 @@ public record NodeName(int brokerId) {
         if (text.startsWith(ZOOKEEPER_PREFIX)) {
             return zooKeeper(Integer.parseInt(text.substring(ZOOKEEPER_PREFIX.length())));
         }
-        throw new IllegalArgumentException("no node is called " + text);
+        throw new IllegalArgumentException("invalid node name: " + text);
     }
 
     public boolean isBroker() {

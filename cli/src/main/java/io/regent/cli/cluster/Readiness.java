@@ -26,7 +26,7 @@ public final class Readiness {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Waits until all ZooKeeper servers answer. */
+    /** Waits until all ZooKeeper servers respond. */
     public void awaitZooKeeper() {
         cluster.state()
                 .zooKeepers()
@@ -62,7 +62,7 @@ public final class Readiness {
         while (!check.holds()) {
             cluster.requireAlive(node);
             if (System.nanoTime() > deadline) {
-                throw new CommandFailure(node.displayName() + " does not serve after " + timeoutMs / 1000 + " s (log: "
+                throw new CommandFailure(node.displayName() + " is not ready after " + timeoutMs / 1000 + " s (log: "
                         + cluster.files().log(node) + ")");
             }
             if (Thread.currentThread().isInterrupted()) {

@@ -26,7 +26,7 @@ final class SettingChanges {
             if (!before.containsKey(id)) {
                 lines.add("broker " + id + " is added");
             } else if (!after.containsKey(id)) {
-                lines.add("broker " + id + " is left out; its data is kept, and its replicas are offline");
+                lines.add("broker " + id + " is removed; its data is kept, and its replicas are offline");
             } else {
                 kept++;
                 for (String change : changes(before.get(id), after.get(id))) {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code regent cluster start}: starts one node with its existing data. */
-@Command(name = "start", description = "Start a stopped node, and wait until it serves.")
+@Command(name = "start", description = "Start a stopped node, and wait until it is ready.")
 final class StartCommand implements Runnable {
     @Mixin
     private ClusterOptions options;
@@ -39,11 +39,11 @@ final class StartCommand implements Runnable {
     private void start(LocalCluster cluster, NodeName node, PrintWriter out) {
         ProcessState condition = cluster.stateOf(node);
         if (condition == ProcessState.PAUSED) {
-            throw new CommandFailure(node.displayName() + " is paused: " + options.asTyped("kill") + " " + target
-                    + " --signal CONT lets it go on");
+            throw new CommandFailure(node.displayName() + " is paused; resume it with: " + options.asTyped("kill") + " "
+                    + target + " --signal CONT");
         }
         if (condition == ProcessState.RUNNING) {
-            out.println(node.displayName() + " runs already (pid " + cluster.pidOf(node) + ")");
+            out.println(node.displayName() + " is already running (pid " + cluster.pidOf(node) + ")");
             return;
         }
         cluster.requireFreePorts(List.of(node));

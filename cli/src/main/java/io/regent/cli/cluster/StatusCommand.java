@@ -22,7 +22,7 @@ final class StatusCommand implements Runnable {
         PrintWriter out = spec.commandLine().getOut();
         new ClusterTable(cluster).nodes().forEach(out::println);
         if (cluster.nodes().stream().noneMatch(node -> cluster.stateOf(node).alive())) {
-            throw new CommandFailure("no node runs (" + options.asTyped("up") + " starts it)");
+            throw new CommandFailure("no node is running; start the cluster with: " + options.asTyped("up"));
         }
     }
 }

@@ -31,7 +31,7 @@ public sealed interface Target {
             return leaderOf(words.get(1));
         }
         if (words.size() > 1) {
-            throw new CommandFailure("one target at a time: " + String.join(" ", words));
+            throw new CommandFailure("expected one target, not: " + String.join(" ", words));
         }
         return switch (first) {
             case "controller" -> new Controller();

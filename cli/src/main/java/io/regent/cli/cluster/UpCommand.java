@@ -19,9 +19,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "up",
         description = {
-            "Start a local ZooKeeper and brokers, and wait until each serves.",
-            "Nodes that run already are not changed; killed nodes are started again.",
-            "A stopped cluster comes back with its brokers, ports and overrides; options change only what they name."
+            "Start a local ZooKeeper and brokers, and wait until all are ready.",
+            "Running nodes are left unchanged; killed nodes are restarted.",
+            "A stopped cluster restarts with its previous brokers, ports and overrides, except for the options given."
         })
 final class UpCommand implements Runnable {
     private static final ClusterState DEFAULT = ClusterState.planned(2181, 9092, 3);
@@ -33,22 +33,19 @@ final class UpCommand implements Runnable {
     @Mixin
     private ClusterOptions options;
 
-    @Option(names = "--brokers", paramLabel = "N", description = "How many brokers (default: 3).")
+    @Option(names = "--brokers", paramLabel = "N", description = "Number of brokers (default: 3).")
     private Integer brokers;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "Port of broker 1; the others take the next ones (default: 9092).")
+            description = "Port of broker 1; the other brokers use the following ports (default: 9092).")
     private Integer port;
 
     @Option(names = "--zookeeper-port", paramLabel = "PORT", description = "Port of ZooKeeper (default: 2181).")
     private Integer zooKeeperPort;
 
-    @Option(
-            names = "--override",
-            paramLabel = "KEY=VALUE",
-            description = "A broker setting for each of the brokers; may be repeated.")
+    @Option(names = "--override", paramLabel = "KEY=VALUE", description = "A setting for all brokers; may be repeated.")
     private Map<String, String> overrides = new LinkedHashMap<>();
 
     @Option(names = "--reset", paramLabel = "KEY", description = "Remove the override of this key; may be repeated.")
@@ -112,15 +109,15 @@ final class UpCommand implements Runnable {
                         .allMatch(settings -> settings.entrySet().containsAll(overrides.entrySet()));
         if (!same) {
             throw new CommandFailure(
-                    "another cluster runs in " + running.files().directory()
+                    "a different cluster is running in " + running.files().directory()
                             + " (" + state.brokerPorts().size() + " brokers at " + running.bootstrap()
-                            + "): bring it down first, or choose another --dir");
+                            + "): stop it first, or choose another --dir");
         }
         List<NodeName> missing = running.nodes().stream()
                 .filter(node -> !running.stateOf(node).alive())
                 .toList();
         if (missing.isEmpty()) {
-            out.println("The cluster in " + running.files().directory() + " runs already.");
+            out.println("The cluster in " + running.files().directory() + " is already running.");
         } else {
             running.requireFreePorts(missing);
             bringUp(running, missing, out);
@@ -145,7 +142,7 @@ final class UpCommand implements Runnable {
             if (!overrides.isEmpty() || !resets.isEmpty()) {
                 cluster.stop();
                 cluster.writePropertiesWithPages(kept);
-                out.println("The cluster is down, and the changes to its overrides are not kept.");
+                out.println("The cluster is down, and the changes to its overrides were not saved.");
             }
             throw failure;
         }

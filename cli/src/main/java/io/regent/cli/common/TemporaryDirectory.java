@@ -26,7 +26,7 @@ public final class TemporaryDirectory implements AutoCloseable {
     private final Path path;
     private final Process shell;
 
-    /** @throws CommandFailure when it cannot be made */
+    /** @throws CommandFailure when it cannot be created */
     public TemporaryDirectory(String prefix) {
         path = parent().resolve(prefix + Long.toHexString(new SecureRandom().nextLong()));
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, path.toString()));
@@ -34,11 +34,8 @@ public final class TemporaryDirectory implements AutoCloseable {
             command.addFirst(SETSID.toString());
         }
         try {
-            // The shell first, so that there is no moment with the directory alone.
-            shell = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+            // The shell starts first, so that the directory never exists without it.
+            shell = Processes.startPiped(command);
         } catch (IOException e) {
             throw new CommandFailure("cannot start a shell: " + e.getMessage(), e);
         }
@@ -47,11 +44,11 @@ public final class TemporaryDirectory implements AutoCloseable {
                     path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } catch (IOException e) {
             endShell();
-            throw new CommandFailure("cannot make a temporary directory: " + e.getMessage(), e);
+            throw new CommandFailure("cannot create a temporary directory: " + e.getMessage(), e);
         }
     }
 
-    /** Where all of them are made. */
+    /** The parent of all temporary directories. */
     public static Path parent() {
         return Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class BrokerJvm {
     /**
      * Only C1, but with the code cache of both compilers. With the 48 MB that the JVM reserves for C1 alone, a few seconds of
-     * compiled code already trigger a marking cycle of the heap, just when something happens for the first time.
+     * compiled code already trigger a marking cycle of the heap, exactly when code runs for the first time.
      */
     public static final List<String> QUICK_COMPILER_ONLY =
             List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m");

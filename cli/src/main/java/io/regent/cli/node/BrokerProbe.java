@@ -133,14 +133,15 @@ public final class BrokerProbe implements AutoCloseable {
         socket.getOutputStream().write(frame.array());
         int length = in.readInt();
         if (length < 0 || length > MAX_RESPONSE_BYTES) {
-            throw new IOException("a reply of " + length + " bytes: this is no Kafka listener in plain text");
+            throw new IOException(
+                    "invalid response size of " + length + " bytes: this is not a plaintext Kafka listener");
         }
         byte[] reply = new byte[length];
         in.readFully(reply);
         try {
             return AbstractResponse.parseResponse(ByteBuffer.wrap(reply), header);
         } catch (RuntimeException e) {
-            throw new IOException("a reply that is not Kafka's: " + e.getMessage(), e);
+            throw new IOException("not a Kafka response: " + e.getMessage(), e);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.regent.cli.node;
 
-import io.regent.cli.common.BoundProcess;
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Processes;
 import io.regent.cli.common.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What a JVM has stored of a start and a failover, so that others need not do it again: loaded and linked classes and, from Java 25
- * on, profiles. The file's name stands for one build of Regent and one of Java; the JVM ignores an archive of any other.
+ * What a JVM has recorded during a start and a failover, so that other JVMs can skip that work: loaded and linked classes and, from Java 25
+ * on, profiles. The file's name identifies one build of Regent and one of Java; the JVM ignores an archive of any other.
  *
  * <p>Immutable; any thread. Several processes may record an archive at once: it appears whole, or not at all.
  *
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public record ClassArchive(Path file) {
     private static final boolean HAS_PROFILES = Runtime.version().feature() >= 25;
 
-    /** Archives that stay: that of this build, and some of earlier ones and of other Javas. */
+    /** The number of archives to keep: for this build, earlier builds and other Java versions. */
     private static final int KEPT = 4;
 
     private static final String SUFFIX = ".classes";
@@ -36,15 +36,15 @@ public record ClassArchive(Path file) {
     }
 
     /**
-     * Records the archive for the nodes that a command is about to start, if it does not exist. They start without it as well:
-     * where it cannot be recorded, the command goes on.
+     * Records the archive for the nodes that a command is about to start, if it does not exist. Nodes also start without
+     * it, so the command continues if it cannot be recorded.
      */
     public static void prepare(Consumer<String> out) {
         current().filter(archive -> !archive.exists() && archive.isWritable()).ifPresent(archive -> {
             try {
                 archive.record(out);
             } catch (CommandFailure e) {
-                out.accept("Going on without: " + e.getMessage());
+                out.accept("Continuing without a class archive: " + e.getMessage());
             }
         });
     }
@@ -68,7 +68,7 @@ public record ClassArchive(Path file) {
     }
 
     /**
-     * Has a JVM go through the start and the failover of a small cluster, and store what it has learned.
+     * Runs the start and the failover of a small cluster in a JVM that writes the archive on exit.
      *
      * @throws CommandFailure when that leaves no archive
      */
@@ -89,21 +89,18 @@ public record ClassArchive(Path file) {
     private void recordWith(Path cluster) throws IOException {
         Path recorded = Path.of(file + "." + ProcessHandle.current().pid());
         String store = HAS_PROFILES ? "-XX:AOTCacheOutput=" + recorded : "-XX:ArchiveClassesAtExit=" + recorded;
-        // A heap above 32 GB, as a large machine has by default, has larger references, and the archive would fit no
-        // other.
+        // A heap above 32 GB, the default on a large machine, disables compressed references, and JVMs with a
+        // smaller heap could not use the archive.
         List<String> command = RegentJvm.command(List.of("-Xmx1g", store), "warm-up", "--dir", cluster.toString());
         Path log = file.resolveSibling("prepare.log");
-        Process process = new ProcessBuilder(BoundProcess.command(command))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        Process process = Processes.startBound(command, log);
         try (CleanUp cleanUp = new CleanUp("prepare-cleanup", process::destroy)) {
             process.onExit().join();
         }
         if (Files.exists(recorded)) {
             Files.move(recorded, file, StandardCopyOption.ATOMIC_MOVE);
         } else if (!exists()) {
-            throw new CommandFailure("the JVM stored nothing; its output is in " + log);
+            throw new CommandFailure("the JVM wrote no class archive; see " + log);
         }
     }
 

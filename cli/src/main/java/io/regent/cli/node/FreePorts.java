@@ -60,7 +60,7 @@ public final class FreePorts {
             }
         }
         if (found.size() < count) {
-            throw new IOException("no " + count + " free TCP ports on the loopback address");
+            throw new IOException("cannot find " + count + " free TCP ports on the loopback address");
         }
         return found;
     }

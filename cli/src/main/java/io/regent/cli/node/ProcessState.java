@@ -3,7 +3,7 @@ package io.regent.cli.node;
 /** The state of a node's process in the operating system. */
 public enum ProcessState {
     RUNNING,
-    /** Stopped by SIGSTOP: its sockets stay open, but it does not answer. */
+    /** Stopped by SIGSTOP: its sockets stay open, but it does not respond. */
     PAUSED,
     GONE;
 

@@ -1,10 +1,12 @@
 package io.regent.cli.node;
 
+import io.regent.cli.common.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -63,9 +65,6 @@ public final class ProcessTable {
             return Files.isDirectory(PROC.resolve("self")) ? stateInProc(pid) : stateFromPs(pid);
         } catch (IOException e) {
             return 'X';
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return 'X';
         }
     }
 
@@ -76,12 +75,9 @@ public final class ProcessTable {
         return state < stat.length() ? stat.charAt(state) : 'X';
     }
 
-    private static char stateFromPs(long pid) throws IOException, InterruptedException {
-        Process ps = new ProcessBuilder("ps", "-o", "stat=", "-p", Long.toString(pid))
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        String output = new String(ps.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
-        ps.waitFor();
-        return output.isEmpty() ? 'X' : output.charAt(0);
+    private static char stateFromPs(long pid) throws IOException {
+        Processes.Result ps =
+                Processes.run(List.of("ps", "-o", "stat=", "-p", Long.toString(pid)), Processes.UTILITY_TIMEOUT);
+        return ps.succeeded() && !ps.output().isEmpty() ? ps.output().charAt(0) : 'X';
     }
 }

@@ -1,7 +1,9 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Processes;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Signals for a node's process. The shell sends them, as Java cannot send SIGSTOP and SIGCONT, and not every system has a
@@ -24,7 +26,7 @@ public enum Signal {
      */
     public void send(long pid) {
         if (pid < FIRST_ORDINARY_PID) {
-            throw new CommandFailure("no signal goes to process " + pid);
+            throw new CommandFailure("refusing to signal process " + pid);
         }
         if (this == KILL) {
             // Directly, without starting another program first: a drill's timeline begins at this moment.
@@ -34,18 +36,13 @@ public enum Signal {
             return;
         }
         try {
-            Process kill = new ProcessBuilder("sh", "-c", "kill -" + name() + " " + pid)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (kill.waitFor() != 0) {
-                throw new CommandFailure("signal " + name() + " was not taken by process " + pid);
+            List<String> kill = List.of("sh", "-c", "kill -" + name() + " " + pid);
+            if (!Processes.run(kill, Processes.UTILITY_TIMEOUT).succeeded()) {
+                throw new CommandFailure("cannot send SIG" + name() + " to process " + pid
+                        + ": it has exited or belongs to another user");
             }
         } catch (IOException e) {
-            throw new CommandFailure("cannot run the shell to send a signal: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while signalling process " + pid, e);
+            throw new CommandFailure("cannot send SIG" + name() + " to process " + pid + ": " + e.getMessage(), e);
         }
     }
 }

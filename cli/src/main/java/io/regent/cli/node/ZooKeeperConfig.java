@@ -24,7 +24,7 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
     /** The directory that a server creates in its dataDir. */
     private static final String SNAPSHOTS = "version-2";
 
-    /** That of UTF-8, read as ISO 8859-1. */
+    /** The byte order mark of UTF-8, read as ISO 8859-1. */
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final Optional<Path> file;
@@ -55,10 +55,10 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
                 parseProperties(new Properties());
             }
         } catch (IOException | ConfigException | IllegalArgumentException e) {
-            throw new CommandFailure("ZooKeeper's configuration is wrong: " + reason(e), e);
+            throw new CommandFailure("invalid ZooKeeper configuration: " + reason(e), e);
         }
         if (getClientPortAddress() == null) {
-            throw new CommandFailure("ZooKeeper's configuration is wrong: clientPort is not set");
+            throw new CommandFailure("invalid ZooKeeper configuration: clientPort is not set");
         }
     }
 
@@ -76,7 +76,7 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
             if (properties.containsKey(key)
                     && new File(properties.getProperty(key).trim()).getPath().matches("[^/]?")) {
                 throw new ConfigException(
-                        key + " is empty or too short: name an absolute path, or one that begins with ./");
+                        key + " is empty or too short: use an absolute path, or one that begins with ./");
             }
         }
         super.parseProperties(properties);

@@ -60,7 +60,7 @@ public final class ZooKeeperNode implements Runnable {
         } catch (DatadirException e) {
             throw new CommandFailure("cannot use the data directory " + config.getDataDir() + ": " + messageOf(e), e);
         } catch (IOException | AdminServerException e) {
-            throw new CommandFailure("ZooKeeper cannot run: " + messageOf(e), e);
+            throw new CommandFailure("ZooKeeper failed: " + messageOf(e), e);
         }
     }
 

@@ -16,7 +16,7 @@ public final class ZooKeeperProbe {
 
     private ZooKeeperProbe() {}
 
-    /** Whether the server answers {@code srvr} within the timeout, in any mode. */
+    /** Whether the server responds to {@code srvr} within the timeout, in any mode. */
     public static boolean serves(String host, int port, int timeoutMs) {
         return answer(host, port, timeoutMs).contains(MODE);
     }

@@ -90,7 +90,7 @@ class ClusterOverridesTest {
 
         assertThat(SettingChanges.between(before, files.brokerSettings(three)))
                 .containsExactly(
-                        "broker 4 is left out; its data is kept, and its replicas are offline",
+                        "broker 4 is removed; its data is kept, and its replicas are offline",
                         "a changes from 1 to its default",
                         "ssl.key.password changes from [hidden] to [hidden]");
         assertThat(SettingChanges.between(before, before)).isEmpty();

@@ -20,7 +20,7 @@ class BrokerProbeTest {
             try (BrokerProbe probe = BrokerProbe.connect("127.0.0.1", server.getLocalPort(), LONG_MS)) {
                 assertThatThrownBy(() -> probe.metadata(List.of()))
                         .isInstanceOf(IOException.class)
-                        .hasMessageContaining("no Kafka listener");
+                        .hasMessageContaining("not a plaintext Kafka listener");
             }
         }
     }

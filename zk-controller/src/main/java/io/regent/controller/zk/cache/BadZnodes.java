@@ -25,13 +25,13 @@ public final class BadZnodes {
         if (reasons.size() < MAX_REMEMBERED) {
             reasons.put(bad.path(), bad.reason());
         }
-        LOG.error("{}; nothing is decided by it until it is mended", bad.getMessage());
+        LOG.error("{}. The controller ignores this znode until it is repaired.", bad.getMessage());
     }
 
     /** This znode has been parsed, or does not exist any more. */
     public void resolved(String path) {
         if (reasons.remove(path) != null) {
-            LOG.info("znode {} is readable again, or gone", path);
+            LOG.info("Znode {} has been repaired or deleted", path);
         }
     }
 

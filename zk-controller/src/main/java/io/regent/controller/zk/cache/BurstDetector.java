@@ -26,7 +26,7 @@ final class BurstDetector {
             changes = 0;
         }
         changes++;
-        // Counting the partitions is expensive, so it is done for every manyth change only.
+        // Counting the partitions is expensive, so it is done only once in minChanges changes.
         return changes % minChanges == 0 && changes >= cached.partitionCount() / PARTITIONS_PER_CHANGE;
     }
 }

@@ -93,7 +93,7 @@ final class CachedTopics {
         return ids;
     }
 
-    /** Takes the complete list of topics: marks new ones dirty, and drops those that are gone. */
+    /** Applies the complete list of topics: marks new ones dirty, and drops those that are gone. */
     List<ObservedTopic> namesRead(List<String> names) {
         Set<String> found = new HashSet<>(names);
         List<ObservedTopic> observed = new ArrayList<>();
@@ -113,11 +113,11 @@ final class CachedTopics {
     }
 
     /**
-     * Takes the znodes of topics.
+     * Applies the znodes of topics.
      *
      * @param read the topics' znodes in the order of the names, then their configurations in the same order
      * @param always topics to return even if they have not changed
-     * @return the topics that are new, gone or changed. Of a topic that cannot be parsed only that it is new
+     * @return the topics that are new, gone or changed. A topic that cannot be parsed is returned only if it is new
      */
     List<ObservedTopic> topicsRead(List<String> names, List<Optional<Znode>> read, Set<String> always) {
         List<ObservedTopic> observed = new ArrayList<>();
@@ -288,7 +288,7 @@ final class CachedTopics {
         }
     }
 
-    /** Takes the configurations of topics, in the order of the names. */
+    /** Applies the configurations of topics, in the order of the names. */
     void configsRead(List<String> names, List<Optional<Znode>> read) {
         ImageEditor editor = image.edit();
         for (int i = 0; i < names.size(); i++) {
@@ -304,7 +304,7 @@ final class CachedTopics {
         image = editor.image();
     }
 
-    /** Takes the states of partitions, in the order of the partitions. */
+    /** Applies the states of partitions, in the order of the partitions. */
     void statesRead(List<PartitionId> partitions, List<Optional<Znode>> read) {
         ImageEditor editor = image.edit();
         StateZxids.Editor zxids = stateZxids.edit();

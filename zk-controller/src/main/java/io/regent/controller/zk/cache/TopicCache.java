@@ -54,7 +54,7 @@ public final class TopicCache {
     /** Reading this many topics in batches costs about as much as one watch event, which ZooKeeper sends by itself. */
     private static final int TOPICS_PER_EVENT = 2;
 
-    /** States have some 100 bytes each; larger batches were no faster. */
+    /** States have about 100 bytes each; larger batches were no faster. */
     static final int STATE_BATCH = 500;
 
     /**
@@ -363,7 +363,7 @@ public final class TopicCache {
         List<String> paths = new ArrayList<>(2 * names.size());
         names.forEach(name -> paths.add(TopicZnode.path(name)));
         names.forEach(name -> paths.add(ConfigZnode.topicPath(name)));
-        // A read that was sent before a topic was created says nothing of it.
+        // A read that was sent before a topic was created says nothing about it.
         Map<String, TopicId> expected =
                 names.stream().filter(created::containsKey).collect(Collectors.toMap(name -> name, created::get));
         return readAll(paths, read -> topicsRead(names, read, expected), () -> names.forEach(dirty::markTopic));
@@ -451,10 +451,10 @@ public final class TopicCache {
     }
 
     private void failed(ZkFailure failure) {
-        if (phase == Phase.TAKING_OVER && !failure.fateUnknown()) {
+        if (phase == Phase.TAKING_OVER && !failure.outcomeUnknown()) {
             listener.readFailed(failure.getMessage());
         } else if (session.isConnected() && !pausing) {
-            LOG.warn("Topics were not read, which is tried again: {}", failure.getMessage());
+            LOG.warn("The topic cache cannot read topics from ZooKeeper; retrying: {}", failure.getMessage());
             pause(ZkSession.RETRY_MS);
         }
     }

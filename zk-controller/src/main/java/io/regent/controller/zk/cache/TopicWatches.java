@@ -90,8 +90,8 @@ final class TopicWatches {
         complete = false;
         Calls.then(
                 handle.unwatch(TopicZnode.PARENT),
-                ended -> LOG.debug("{} is not watched while much of it is written", TopicZnode.PARENT),
-                failure -> LOG.info("{} is still watched: {}", TopicZnode.PARENT, failure.getMessage()));
+                ended -> LOG.debug("Paused the watch on {} during a burst of writes", TopicZnode.PARENT),
+                failure -> LOG.info("Cannot pause the watch on {}: {}", TopicZnode.PARENT, failure.getMessage()));
     }
 
     private CompletableFuture<Void> watch(String path) {
@@ -99,18 +99,18 @@ final class TopicWatches {
     }
 
     private void refused(ZkHandle watchedHandle, ZkFailure failure) {
-        if (watchedHandle != handle || failure.fateUnknown()) {
+        if (watchedHandle != handle || failure.outcomeUnknown()) {
             return;
         }
         if (failure.is(Code.UNIMPLEMENTED)) {
             unsupported = true;
             LOG.warn(
-                    "This ZooKeeper server cannot watch {}, as it is older than 3.6 or runs WatchManagerOptimized: a "
-                            + "takeover reads all topics, and topics that are created by writing znodes are found at "
-                            + "takeovers only",
+                    "This ZooKeeper server cannot watch {}, because it is older than 3.6 or runs WatchManagerOptimized. Each "
+                            + "failover reads all topics, and topics created by writing znodes are noticed only at "
+                            + "the next failover",
                     TopicZnode.PARENT);
         } else {
-            LOG.error("{} cannot be watched, which is tried again: {}", TopicZnode.PARENT, failure.getMessage());
+            LOG.error("Cannot watch {}; retrying: {}", TopicZnode.PARENT, failure.getMessage());
             session.thread().schedule(ZkSession.RETRY_MS, () -> {
                 if (watchedHandle == handle) {
                     onRetry.run();

@@ -33,7 +33,7 @@ public final class Calls {
                 }
             } catch (Throwable e) {
                 EssentialThreads.taskFailed(e);
-                LOG.error("Handling the reply of ZooKeeper failed", e);
+                LOG.error("Unexpected error while handling a response from ZooKeeper", e);
             }
         });
     }

@@ -36,7 +36,8 @@ public final class Curators {
                 .retryPolicy(new RetryNTimes(0, 0))
                 // The addresses that the ensemble knows itself by may not be reachable from here.
                 .ensembleTracker(false)
-                .defaultData(null)
+                // The default is this host's IP address.
+                .defaultData(new byte[0])
                 // ZooKeeper deletes a container znode with its last child.
                 .dontUseContainerParents()
                 .build();

@@ -51,7 +51,7 @@ final class ExecutorThread implements SessionThread, AutoCloseable {
             task.run();
         } catch (Throwable e) {
             EssentialThreads.taskFailed(e);
-            LOG.error("A task on the ZooKeeper session's thread failed", e);
+            LOG.error("Unexpected error on the ZooKeeper session's thread", e);
         }
     }
 

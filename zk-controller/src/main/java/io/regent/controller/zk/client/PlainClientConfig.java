@@ -6,9 +6,9 @@ import org.apache.zookeeper.client.ZKClientConfig;
 /**
  * Configuration of a ZooKeeper client that does not use TLS.
  *
- * <p>It reads the same system properties as {@link ZKClientConfig}, except those for TLS. Only to learn the names of those, that
- * class makes the JDK load all trusted certificates, which takes longer than everything else in the client's start. With it, a
- * watch ends with the connection. Created by one thread, then read by the client's threads.
+ * <p>It reads the same system properties as {@link ZKClientConfig}, except those for TLS. That class makes the JDK load all
+ * trusted certificates just to look up their names, which takes longer than the rest of the client's start. With this
+ * configuration, watches end with the connection. Created by one thread, then read by the client's threads.
  */
 public final class PlainClientConfig extends ZKClientConfig {
 
@@ -29,7 +29,7 @@ public final class PlainClientConfig extends ZKClientConfig {
 
     public PlainClientConfig() {
         setProperty(JUTE_MAXBUFFER, Integer.toString(MAX_REPLY_BYTES));
-        // The client would set them with a request that a server older than 3.6 answers by closing the connection.
+        // The client would restore watches with a request that makes a server older than 3.6 close the connection.
         setProperty(DISABLE_AUTO_WATCH_RESET, Boolean.toString(true));
     }
 

@@ -1,8 +1,8 @@
 package io.regent.controller.zk.client;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Repeats a call to ZooKeeper while its reply is lost, for a limited time. Only for calls that are harmless when they take
@@ -39,7 +39,7 @@ public final class RetriedCall<T> {
 
     private void attempt() {
         if (session.thread().nowMs() - deadlineMs > 0) {
-            result.completeExceptionally(ZkUnreachableException.noAnswer(session.settings()));
+            result.completeExceptionally(ZkUnreachableException.timedOut(session.settings()));
         } else if (!session.isConnected()) {
             session.thread().schedule(RETRY_MS, this::attempt);
         } else {
@@ -52,13 +52,10 @@ public final class RetriedCall<T> {
     }
 
     private void settle(T value, Throwable thrown) {
-        Throwable cause = thrown;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = thrown == null ? null : Errors.maybeUnwrapException(thrown);
         if (cause == null) {
             result.complete(value);
-        } else if (cause instanceof ZkFailure failure && failure.fateUnknown()) {
+        } else if (cause instanceof ZkFailure failure && failure.outcomeUnknown()) {
             session.thread().schedule(RETRY_MS, this::attempt);
         } else {
             result.completeExceptionally(cause);

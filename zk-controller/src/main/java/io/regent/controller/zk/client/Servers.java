@@ -11,7 +11,7 @@ import org.apache.zookeeper.client.StaticHostProvider;
  * The servers of a connect string, which a client tries in random order.
  *
  * <p>A server older than 3.6 closes the connection when it gets a request that it does not know. The client then returns to the
- * same server, and does without such requests. That holds for this one connection: the next server may be newer, as may this one
+ * same server, and avoids such requests. That holds for this one connection: the next server may be newer, as may this one
  * after its restart. Thread-safe.
  */
 final class Servers implements HostProvider {
@@ -24,7 +24,7 @@ final class Servers implements HostProvider {
 
     private volatile boolean isBackAtOld;
 
-    /** The server not to begin with; null if there is none, and after the first attempt. */
+    /** The server that must not be tried first; null if there is none, and after the first attempt. */
     private volatile InetSocketAddress avoided;
 
     /** @param avoided a server that is not tried first, unless it is the only one */
@@ -43,7 +43,7 @@ final class Servers implements HostProvider {
         old = connected;
     }
 
-    /** Whether the client must do without requests that came with ZooKeeper 3.6. */
+    /** Whether the client must avoid requests that were added in ZooKeeper 3.6. */
     boolean isOld() {
         return isBackAtOld || old != null;
     }

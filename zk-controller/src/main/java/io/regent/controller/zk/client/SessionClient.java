@@ -15,7 +15,7 @@ import org.apache.zookeeper.proto.RequestHeader;
 /** ZooKeeper's client, extended to leave its session to another client. Thread-safe. */
 final class SessionClient extends ZooKeeper {
 
-    /** The id of a session that ZooKeeper is yet to open. */
+    /** The id of a session that ZooKeeper has not opened yet. */
     static final long NEW_SESSION = 0;
 
     static final byte[] NO_PASSWORD = new byte[16];
@@ -66,8 +66,7 @@ final class SessionClient extends ZooKeeper {
     }
 
     /**
-     * Runs the task on the thread that talks to ZooKeeper, once it is connected. While the task blocks, nothing is sent, not even
-     * what keeps the session alive.
+     * Runs the task on the thread that talks to ZooKeeper, once it is connected. While the task blocks, nothing is sent, not even pings.
      */
     void executeOnNetworkThread(Runnable task) {
         RequestHeader header = new RequestHeader();
@@ -85,7 +84,7 @@ final class SessionClient extends ZooKeeper {
 
         @Override
         public void deserialize(InputArchive from, String tag) {
-            throw new UnsupportedOperationException("a client does not read requests");
+            throw new UnsupportedOperationException("a client only serializes requests");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.regent.controller.zk.client;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps one session for as long as ZooKeeper does, with one client after another. Session's thread only.
  *
- * <p>ZooKeeper's client gives up for good where the session may still exist: when it has heard nothing for 4/3 of the session's
+ * <p>ZooKeeper's client gives up permanently in cases where the session may still exist: when it has heard nothing for 4/3 of the session's
  * timeout (ZOOKEEPER-4508), and when its login fails. It also stays disconnected as long as all servers hold older data than it
  * has seen. In each case another client takes over with the session's id and password, and ZooKeeper decides.
  */
@@ -21,7 +22,7 @@ final class SessionKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
 
-    /** The delay before another client is made, as when file descriptors have run out. Doubles with each failed login in a row. */
+    /** Delay before creating another client, for example when file descriptors ran out. Doubles with each consecutive failed login. */
     private static final long RETRY_MS = 1_000;
 
     /** Is notified of the session's state. */
@@ -36,7 +37,7 @@ final class SessionKeeper {
         void expired();
 
         /** A call has succeeded. */
-        void answered(long latencyMs);
+        void callSucceeded(long latencyMs);
     }
 
     private final ZkSettings settings;
@@ -47,14 +48,14 @@ final class SessionKeeper {
     /** When ZooKeeper's client gives up a session for which it has found no server. */
     private final long clientLimitMs;
 
-    /** Each login prolongs the session. After so long a pause it has expired, so that others can be the controller. */
-    private final long maxLoginDelayMs;
+    /** Each login attempt extends the session, so the longest delay lets it expire: another node can then become the controller. */
+    private final ExponentialBackoff loginBackoff;
 
     private Client client;
     private boolean connected;
-    private long loginDelayMs = RETRY_MS;
-    /** Counts what makes an earlier plan to replace the client obsolete. */
-    private int plans;
+    private int failedLogins;
+    /** Incremented to cancel a scheduled replacement of the client. */
+    private int generation;
 
     private boolean released;
 
@@ -68,9 +69,9 @@ final class SessionKeeper {
         this.settings = settings;
         this.thread = thread;
         this.listener = listener;
-        this.handle = new ZooKeeperHandle(thread, listener::answered);
+        this.handle = new ZooKeeperHandle(thread, listener::callSucceeded);
         this.clientLimitMs = settings.sessionTimeoutMs() * 4L / 3;
-        this.maxLoginDelayMs = settings.sessionTimeoutMs() * 2L;
+        this.loginBackoff = new ExponentialBackoff(RETRY_MS, 2, settings.sessionTimeoutMs() * 2L, 0);
         open(SessionClient.NEW_SESSION, SessionClient.NO_PASSWORD);
     }
 
@@ -78,7 +79,7 @@ final class SessionKeeper {
         return handle;
     }
 
-    /** Keeps the session no longer. Returns the last client, which the caller has to close; none if none could be made. */
+    /** Stops maintaining the session. Returns the last client, if any could be created; the caller must close it. */
     Optional<SessionClient> release() {
         released = true;
         return Optional.ofNullable(client).map(last -> last.zooKeeper);
@@ -108,10 +109,10 @@ final class SessionKeeper {
         }
 
         /**
-         * Whether a server has ended the session, and not this client. A server does it by a timeout of 0. That is also the timeout
-         * of a client that has found no server, but this one waits until its limit.
+         * Whether a server expired the session, rather than this client giving up. A server signals expiry by a session timeout of 0.
+         * A client that found no server has that timeout too, but reports expiry only after {@code clientLimitMs}.
          */
-        boolean wasToldOfExpiry() {
+        boolean wasExpiredByServer() {
             return zooKeeper.getSessionTimeout() == 0 && (wasConnected || thread.nowMs() - sinceMs < clientLimitMs);
         }
     }
@@ -119,7 +120,7 @@ final class SessionKeeper {
     private void observe(WatchedEvent event) {
         switch (event.getState()) {
             case SyncConnected -> {
-                plans++;
+                generation++;
                 client.wasConnected = true;
                 connected = true;
                 // This server may lag behind the last one. Later reads wait for this.
@@ -127,15 +128,15 @@ final class SessionKeeper {
                 listener.connected();
             }
             case Disconnected -> {
-                loginDelayMs = RETRY_MS;
+                failedLogins = 0;
                 if (connected) {
                     replaceClientIn(clientLimitMs);
                     disconnected();
                 }
             }
             case Expired -> {
-                if (client.wasToldOfExpiry()) {
-                    plans++;
+                if (client.wasExpiredByServer()) {
+                    generation++;
                     listener.expired();
                 } else {
                     disconnected();
@@ -156,20 +157,20 @@ final class SessionKeeper {
 
     private void loginFailed() {
         if (client.zooKeeper.getState() != States.AUTH_FAILED) {
-            LOG.warn("The login for ZooKeeper failed; the session goes on without it");
+            LOG.warn("SASL login for ZooKeeper failed; the session continues without authentication");
             return;
         }
-        LOG.error("ZooKeeper refused the login of this node, which is tried again in {} ms", loginDelayMs);
-        replaceClientIn(loginDelayMs);
-        loginDelayMs = Math.min(maxLoginDelayMs, 2 * loginDelayMs);
+        long delayMs = loginBackoff.backoff(failedLogins++);
+        LOG.error("ZooKeeper rejected this node's login; retrying in {} ms", delayMs);
+        replaceClientIn(delayMs);
         disconnected();
     }
 
     /** Replaces the client after this delay, unless it is connected or replaced by then. */
     private void replaceClientIn(long delayMs) {
-        int plan = ++plans;
+        int scheduled = ++generation;
         thread.schedule(delayMs, () -> {
-            if (plan == plans && !released) {
+            if (scheduled == generation && !released) {
                 replaceClient();
             }
         });
@@ -181,8 +182,8 @@ final class SessionKeeper {
             return;
         }
         LOG.warn(
-                "No server of {} has accepted this node; a new client tries. If ZooKeeper runs, see its log: it refuses clients"
-                        + " that have seen newer data than it has, as after a start with an empty or old dataDir",
+                "No ZooKeeper server of {} has accepted this node; retrying with a new client. If ZooKeeper is running, check its log: it refuses clients"
+                        + " that have seen newer data than it has, for example after a start with an empty or old dataDir",
                 settings.servers());
         SessionClient before = client.zooKeeper;
         Thread.ofPlatform().daemon().name("zookeeper-abandon").start(before::abandonSession);
@@ -197,7 +198,7 @@ final class SessionKeeper {
                 replaceClientIn(clientLimitMs);
             }
         } catch (IOException e) {
-            LOG.error("No ZooKeeper client could be made; trying again in {} ms", RETRY_MS, e);
+            LOG.error("Cannot create a ZooKeeper client; retrying in {} ms", RETRY_MS, e);
             replaceClientIn(RETRY_MS);
         }
     }

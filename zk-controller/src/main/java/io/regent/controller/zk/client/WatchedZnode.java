@@ -57,7 +57,7 @@ public final class WatchedZnode<T> {
         return last;
     }
 
-    /** Whether the latest result includes all changes that are known of. */
+    /** Whether the latest result includes all known changes. */
     public boolean isCurrent() {
         return !stale && !reading;
     }
@@ -84,8 +84,8 @@ public final class WatchedZnode<T> {
         if (failure.is(Code.UNIMPLEMENTED)) {
             // This server cannot watch a tree, only the list of children.
             watch(handle, AddWatchMode.PERSISTENT);
-        } else if (!failure.fateUnknown() && !stopped) {
-            LOG.error("{} cannot be watched, which is tried again: {}", path, failure.getMessage());
+        } else if (!failure.outcomeUnknown() && !stopped) {
+            LOG.error("Cannot watch {}; retrying: {}", path, failure.getMessage());
             session.thread()
                     .schedule(
                             ZkSession.RETRY_MS,
@@ -128,12 +128,8 @@ public final class WatchedZnode<T> {
     private void readFailed(ZkFailure failure) {
         stale = true;
         boolean hasSession = session.handle().isPresent();
-        if (hasSession && (!failure.fateUnknown() || session.isConnected())) {
-            LOG.warn(
-                    "Reading {} failed and is tried again in {} ms: {}",
-                    path,
-                    ZkSession.RETRY_MS,
-                    failure.getMessage());
+        if (hasSession && (!failure.outcomeUnknown() || session.isConnected())) {
+            LOG.warn("Cannot read {}; retrying in {} ms: {}", path, ZkSession.RETRY_MS, failure.getMessage());
             session.thread().schedule(ZkSession.RETRY_MS, this::readAgain);
         }
     }

@@ -1,6 +1,6 @@
 package io.regent.controller.zk.client;
 
-import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.zookeeper.KeeperException.Code;
 
 /** A failed call to ZooKeeper: its error code, and the path of the operation that failed. */
@@ -17,10 +17,7 @@ public final class ZkFailure extends RuntimeException {
 
     /** The failure with which a future completed. Any other exception is a bug, and thrown as the cause of an {@link IllegalStateException}. */
     public static ZkFailure of(Throwable thrown) {
-        Throwable cause = thrown;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Errors.maybeUnwrapException(thrown);
         if (cause instanceof ZkFailure failure) {
             return failure;
         }
@@ -40,7 +37,7 @@ public final class ZkFailure extends RuntimeException {
     }
 
     /** Whether the call may have taken effect, because its reply was lost or could not be read. */
-    public boolean fateUnknown() {
+    public boolean outcomeUnknown() {
         return switch (code) {
             case CONNECTIONLOSS,
                     SESSIONEXPIRED,

@@ -82,7 +82,7 @@ final class ZooKeeperHandle implements ZkHandle {
                 .thenApply(done -> reads.stream().map(CompletableFuture::join).toList());
     }
 
-    /** No znode has a path that ZooKeeper does not allow. */
+    /** A path that ZooKeeper does not allow is treated as a missing znode. */
     private CompletableFuture<Optional<Znode>> readIfValid(String path) {
         try {
             return read(path);
@@ -212,7 +212,7 @@ final class ZooKeeperHandle implements ZkHandle {
                 mode,
                 (rc, p, ctx) -> {
                     if (rc == Code.MARSHALLINGERROR.intValue()) {
-                        // So answers a server with WatchManagerOptimized.
+                        // This is the response of a server that runs WatchManagerOptimized.
                         watchWithoutPersistence(path, mode, watcher, future);
                     } else {
                         settle(future, rc, path, () -> null);
@@ -235,7 +235,7 @@ final class ZooKeeperHandle implements ZkHandle {
     @Override
     public CompletableFuture<Void> unwatch(String path) {
         CompletableFuture<Void> future = timedCall();
-        // Removing a single watcher only has an effect in the client: the server would go on sending events.
+        // Removing a single watcher only has an effect in the client: the server would continue to send events.
         zooKeeper.removeAllWatches(
                 path, WatcherType.Any, false, (rc, p, ctx) -> settle(future, rc, path, () -> null), null);
         return future;

@@ -68,7 +68,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     /**
      * Opens the session, and creates the chroot if it is missing. Blocks.
      *
-     * @throws ZkUnreachableException when ZooKeeper does not answer in time
+     * @throws ZkUnreachableException when ZooKeeper does not respond in time
      */
     public void connect() {
         try {
@@ -83,11 +83,11 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
             }
         } catch (TimeoutException | ExecutionException e) {
             close();
-            throw ZkUnreachableException.noAnswer(settings);
+            throw ZkUnreachableException.timedOut(settings);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             close();
-            throw ZkUnreachableException.noAnswer(settings);
+            throw ZkUnreachableException.timedOut(settings);
         } catch (ZkUnreachableException e) {
             close();
             throw e;
@@ -207,7 +207,9 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         try {
             ended.get(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("The connection to ZooKeeper was not closed within {} ms", CLOSE_WAIT_MS);
+            LOG.warn(
+                    "The ZooKeeper connection did not close within {} ms; ZooKeeper will expire the session",
+                    CLOSE_WAIT_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -225,7 +227,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
 
     private final class Observer implements SessionKeeper.Listener {
         @Override
-        public void answered(long latencyMs) {
+        public void callSucceeded(long latencyMs) {
             latenciesMs.accept(latencyMs);
         }
 
@@ -236,12 +238,12 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
             ZkHandle present = keeper.handle();
             String id = Long.toHexString(present.sessionId());
             if (handle.isEmpty()) {
-                LOG.info("A ZooKeeper session has begun: 0x{}", id);
+                LOG.info("Opened ZooKeeper session 0x{}", id);
                 handle = Optional.of(present);
                 firstSession.complete(present);
                 announce(listener -> listener.began(present));
             } else {
-                LOG.info("The ZooKeeper session 0x{} is connected again", id);
+                LOG.info("Reconnected ZooKeeper session 0x{}", id);
                 announce(listener -> listener.reconnected(present));
             }
         }
@@ -250,7 +252,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         public void disconnected() {
             connected = false;
             state = State.CONNECTING;
-            LOG.warn("The connection to ZooKeeper is lost; the session is kept");
+            LOG.warn("Lost the connection to ZooKeeper; reconnecting with the same session");
             announce(Listener::suspended);
         }
 
@@ -259,7 +261,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
             connected = false;
             handle = Optional.empty();
             state = State.CONNECTING;
-            LOG.warn("The ZooKeeper session has expired; a new one is being opened");
+            LOG.warn("The ZooKeeper session has expired; opening a new one");
             announce(Listener::expired);
             open();
         }

@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
  * the czxid of the znode (KIP-380).
  *
  * <p>A registration with the same endpoints is from an earlier process of this broker, and is replaced at once: the caller already
- * holds the listening ports, so that process is dead. A registration with other endpoints belongs to another broker, and is
- * given the time of a session to expire. Thread-safe; the work is done on the session's thread.
+ * holds the listening ports, so that process is dead. A registration with other endpoints belongs to another broker, and is given one session timeout to expire. Thread-safe; the work is done on the session's thread.
  */
 public final class BrokerRegistrar implements ZkSession.Listener {
 
@@ -62,7 +61,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private final ZkSession session;
     private final String parent;
     private final Listener listener;
-    private final long patienceMs;
+    private final long conflictTimeoutMs;
     private final CompletableFuture<Long> firstEpoch = new CompletableFuture<>();
 
     /** A single instance, since ZooKeeper's client keeps each watcher that it gets until the session ends. */
@@ -79,7 +78,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /** The session that holds the registration; null if there is none. */
     private ZkHandle heldBy;
     /** When the wait for another broker's registration to expire ends; 0 while there is no wait. */
-    private long patienceEndsMs;
+    private long conflictDeadlineMs;
     /** Whether {@link #registerAgain} was called since the registration was last read. */
     private boolean renewalRequested;
     /** The epoch of a registration that has to be replaced, even if this session holds it. */
@@ -94,11 +93,11 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         this(session, parent, listener, session.settings().sessionExpiryMs());
     }
 
-    BrokerRegistrar(ZkSession session, String parent, Listener listener, long patienceMs) {
+    BrokerRegistrar(ZkSession session, String parent, Listener listener, long conflictTimeoutMs) {
         this.session = session;
         this.parent = parent;
         this.marks = parent.equals(BrokerZnode.PARENT);
-        this.patienceMs = patienceMs;
+        this.conflictTimeoutMs = conflictTimeoutMs;
         this.listener = listener;
     }
 
@@ -166,7 +165,9 @@ public final class BrokerRegistrar implements ZkSession.Listener {
                         remove(handle, done, retries - 1);
                         return;
                     }
-                    LOG.info("The registration was not removed and goes with the session: {}", failure.getMessage());
+                    LOG.info(
+                            "Cannot remove this node's registration; it will expire with the session: {}",
+                            failure.getMessage());
                     done.complete(null);
                 });
     }
@@ -205,7 +206,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         Calls.then(
                 handle.watch(path(), AddWatchMode.PERSISTENT, watcher),
                 watched -> {},
-                failure -> LOG.debug("{} cannot be watched yet: {}", path(), failure.getMessage()));
+                failure -> LOG.debug("Cannot watch {} yet: {}", path(), failure.getMessage()));
     }
 
     /** Reads what is registered under the id and registers this node if needed. One check runs at a time. */
@@ -297,8 +298,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /**
      * Creates and sets the znode in one multi, as Kafka does: only the reply to the set contains the czxid.
      *
-     * @param previousEpoch the last epoch that this process is known to have held, or -1. If it held a later one unknowingly, the
-     *     controller takes the broker for restarted, which is safe
+     * @param previousEpoch the last epoch that this process is known to have held, or -1. If it held a later one unknowingly, the controller treats the broker as restarted, which is safe
      */
     private void create(ZkHandle handle, List<Op> before, long previousEpoch) {
         byte[] data = BrokerZnode.encode(wanted);
@@ -347,7 +347,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
         working = false;
         heldBy = handle;
-        patienceEndsMs = 0;
+        conflictDeadlineMs = 0;
         immediateRetries = 0;
         if (czxid != epoch) {
             epoch = czxid;
@@ -365,19 +365,22 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private void waitForOther(ZkHandle handle, Znode found) {
         working = false;
         long now = session.thread().nowMs();
-        if (patienceEndsMs == 0) {
-            patienceEndsMs = now + patienceMs;
-            LOG.warn("{} is the registration of another node; waiting {} ms for it to go", path(), patienceMs);
+        if (conflictDeadlineMs == 0) {
+            conflictDeadlineMs = now + conflictTimeoutMs;
+            LOG.warn(
+                    "{} is registered by another node; waiting up to {} ms for that registration to expire",
+                    path(),
+                    conflictTimeoutMs);
         }
-        if (now - patienceEndsMs < 0) {
+        if (now - conflictDeadlineMs < 0) {
             retry(handle);
             return;
         }
         String reason = "broker id " + wanted.id() + " is taken by another live broker: " + path() + " holds "
                 + new String(found.data() == null ? new byte[0] : found.data(), StandardCharsets.UTF_8);
         if (!firstEpoch.completeExceptionally(new IllegalStateException(reason))) {
-            LOG.error("This broker is not registered any more: {}", reason);
-            patienceEndsMs = 0;
+            LOG.error("This broker is no longer registered: {}", reason);
+            conflictDeadlineMs = 0;
             retry(handle);
         } else {
             stopped = true;
@@ -389,16 +392,16 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             return;
         }
         working = false;
-        if (failure.fateUnknown() && !session.isConnected()) {
+        if (failure.outcomeUnknown() && !session.isConnected()) {
             // The reconnect causes another check.
             return;
         }
         if (!isRace(failure)) {
-            LOG.warn("Registering in {} failed and is tried again: {}", path(), failure.getMessage());
+            LOG.warn("Cannot register in {}; retrying: {}", path(), failure.getMessage());
             retry(handle);
             return;
         }
-        LOG.debug("{} has changed meanwhile: {}", path(), failure.getMessage());
+        LOG.debug("{} changed during the registration; retrying: {}", path(), failure.getMessage());
         if (immediateRetries < MAX_IMMEDIATE_RETRIES) {
             immediateRetries++;
             check();

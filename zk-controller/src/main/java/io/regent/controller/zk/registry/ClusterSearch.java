@@ -1,18 +1,14 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.PlainClientConfig;
+import io.regent.controller.zk.client.Curators;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.metadata.znode.ClusterIdZnode;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Watcher.Event.KeeperState;
-import org.apache.zookeeper.ZooKeeper;
+import java.util.concurrent.TimeoutException;
+import org.apache.curator.framework.CuratorFramework;
 
 /**
  * Checks that the cluster which a node is to join exists, over a short session of its own. It creates nothing, unlike
@@ -29,62 +25,54 @@ public final class ClusterSearch {
      * Checks that there is a cluster under the path of {@code zookeeper.connect}. Blocks.
      *
      * @throws IllegalStateException if there is none; the message says where there are clusters
-     * @throws ZkUnreachableException when ZooKeeper does not answer in time
+     * @throws ZkUnreachableException when ZooKeeper does not respond in time
      */
     public static void require(ZkSettings settings) {
-        CountDownLatch connected = new CountDownLatch(1);
-        try (ZooKeeper zooKeeper = new ZooKeeper(
-                settings.servers(),
-                settings.sessionTimeoutMs(),
-                event -> {
-                    if (event.getState() == KeeperState.SyncConnected) {
-                        connected.countDown();
-                    }
-                },
-                false,
-                new PlainClientConfig())) {
-            if (!connected.await(settings.connectionTimeoutMs(), TimeUnit.MILLISECONDS)) {
-                throw ZkUnreachableException.noAnswer(settings);
+        String others;
+        try (CuratorFramework curator =
+                Curators.connect(settings.servers(), settings.sessionTimeoutMs(), settings.connectionTimeoutMs())) {
+            if (holdsCluster(curator, settings.chroot())) {
+                return;
             }
-            if (!holdsCluster(zooKeeper, settings.chroot())) {
-                throw new IllegalStateException("zookeeper.connect=" + settings.connect()
-                        + ": there is no cluster under the path "
-                        + (settings.chroot().isEmpty() ? "/" : settings.chroot())
-                        + (settings.chroot().contains(",")
-                                ? ", which has a comma; name the path once, after the last server"
-                                : "")
-                        + ". " + otherClusters(zooKeeper));
-            }
-        } catch (IOException | KeeperException e) {
-            throw new ZkUnreachableException(
-                    "zookeeper.connect=" + settings.connect() + " cannot be used: " + e.getMessage());
+            others = otherClusters(curator);
+        } catch (TimeoutException e) {
+            throw ZkUnreachableException.timedOut(settings);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw ZkUnreachableException.noAnswer(settings);
+            throw ZkUnreachableException.timedOut(settings);
+        } catch (Exception e) {
+            throw new ZkUnreachableException(
+                    "zookeeper.connect=" + settings.connect() + " cannot be used: " + e.getMessage());
         }
+        throw new IllegalStateException("zookeeper.connect=" + settings.connect()
+                + ": there is no cluster under the path "
+                + (settings.chroot().isEmpty() ? "/" : settings.chroot())
+                + (settings.chroot().contains(",")
+                        ? ", which contains a comma; give the path only once, after the last server"
+                        : "")
+                + ". " + others);
     }
 
-    private static boolean holdsCluster(ZooKeeper zooKeeper, String chroot)
-            throws KeeperException, InterruptedException {
-        return zooKeeper.exists(chroot + ClusterIdZnode.PATH, false) != null;
+    private static boolean holdsCluster(CuratorFramework curator, String chroot) throws Exception {
+        return curator.checkExists().forPath(chroot + ClusterIdZnode.PATH) != null;
     }
 
-    private static String otherClusters(ZooKeeper zooKeeper) throws KeeperException, InterruptedException {
+    private static String otherClusters(CuratorFramework curator) throws Exception {
         List<String> clusters = new ArrayList<>();
-        if (holdsCluster(zooKeeper, "")) {
+        if (holdsCluster(curator, "")) {
             clusters.add("/");
         }
-        List<String> names = zooKeeper.getChildren("/", false).stream()
+        List<String> names = curator.getChildren().forPath("/").stream()
                 .sorted()
                 .limit(MAX_PATHS)
                 .toList();
         for (String name : names) {
-            if (holdsCluster(zooKeeper, "/" + name)) {
+            if (holdsCluster(curator, "/" + name)) {
                 clusters.add("/" + name);
             }
         }
         return clusters.isEmpty()
-                ? "Start its first broker before a node that only controls"
+                ? "Start the cluster's first broker before a controller-only node"
                 : "ZooKeeper holds a cluster under " + String.join(" and ", clusters);
     }
 }

@@ -18,9 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A node's session for as long as ZooKeeper holds the node's cluster.
  *
- * <p>ZooKeeper may come back without its data, or with those of another cluster. For the listeners the session has expired then,
- * and the next one begins when the cluster is there again. So no part of the node writes to such a ZooKeeper, or takes what is
- * missing there for deleted. Only one server may be wrong, so the node tries the others meanwhile.
+ * <p>ZooKeeper may come back without its data, or with that of another cluster. For the listeners the session has expired then,
+ * and the next one begins when the cluster is there again. So no part of the node writes to such a ZooKeeper, or treats missing znodes as deleted. Possibly only one server has the wrong data, so the node tries the others meanwhile.
  */
 public final class ClusterSession implements ZkSession {
 
@@ -116,8 +115,8 @@ public final class ClusterSession implements ZkSession {
         if (!lost) {
             lost = true;
             LOG.error(
-                    "ZooKeeper does not hold this cluster any more: {} should be {} and is {}. This node deletes nothing, and goes"
-                            + " on with what it knows. It returns by itself when ZooKeeper has the cluster's data again",
+                    "ZooKeeper no longer holds this cluster: {} should be {} but is {}. This node deletes nothing and continues"
+                            + " with its cached metadata. It rejoins automatically once the cluster's data is restored in ZooKeeper",
                     ClusterIdZnode.PATH,
                     clusterId,
                     id);
@@ -156,7 +155,7 @@ public final class ClusterSession implements ZkSession {
 
     /** After a lost connection, the reconnect causes the next check. */
     private void failed(ZkHandle handle, ZkFailure failure) {
-        LOG.debug("{} was not read: {}", ClusterIdZnode.PATH, failure.getMessage());
+        LOG.debug("Cannot read {}: {}", ClusterIdZnode.PATH, failure.getMessage());
         if (session.isConnected()) {
             checkLater(handle);
         }

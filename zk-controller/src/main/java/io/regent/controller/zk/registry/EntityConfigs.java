@@ -47,7 +47,7 @@ public final class EntityConfigs {
     /** The change was not made, since others kept changing the same entity. */
     public static final class ContendedException extends RuntimeException {
         ContendedException(String path) {
-            super(path + " is being changed by others all the time", null, false, false);
+            super(path + " keeps being changed by other clients; try again", null, false, false);
         }
     }
 
@@ -113,7 +113,7 @@ public final class EntityConfigs {
             if (data.length > WriteLimits.MAX_ZNODE_BYTES) {
                 throw new IllegalArgumentException(
                         "The configuration of " + wanted.type().parent() + "/"
-                                + wanted.name() + " would take " + data.length + " bytes; ZooKeeper takes at most "
+                                + wanted.name() + " would be " + data.length + " bytes; ZooKeeper accepts at most "
                                 + WriteLimits.MAX_ZNODE_BYTES);
             }
             List<List<Op>> alternatives = alternatives(wanted, read, next.isEmpty(), data);

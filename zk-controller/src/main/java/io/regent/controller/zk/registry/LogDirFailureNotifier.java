@@ -37,9 +37,11 @@ public final class LogDirFailureNotifier {
                                 CreateMode.PERSISTENT_SEQUENTIAL))
                 .whenComplete((path, failure) -> {
                     if (failure == null) {
-                        LOG.info("The loss of a log directory is announced in {}", path);
+                        LOG.info("Notified the controller of a log directory failure in {}", path);
                     } else {
-                        LOG.warn("The loss of a log directory is not announced yet: {}", failure.getMessage());
+                        LOG.warn(
+                                "Cannot notify the controller of a log directory failure; retrying: {}",
+                                failure.getMessage());
                         session.thread().schedule(RETRY_MS, this::announce);
                     }
                 });

@@ -58,7 +58,7 @@ final class NotificationCleaner {
             String path = seen.remove().path();
             Calls.then(handle.multi(List.of(Op.delete(path, -1))), removed -> {}, failure -> {
                 if (!failure.is(Code.NONODE)) {
-                    LOG.info("{} was not removed: {}", path, failure.getMessage());
+                    LOG.info("Cannot remove the old notification {}: {}", path, failure.getMessage());
                 }
             });
         }

@@ -70,7 +70,7 @@ public final class RegistrationMarks {
                 .thenApply(created -> true)
                 .exceptionallyCompose(thrown -> {
                     ZkFailure failure = ZkFailure.of(thrown);
-                    return failure.fateUnknown()
+                    return failure.outcomeUnknown()
                             ? CompletableFuture.failedFuture(failure)
                             : CompletableFuture.completedFuture(failure.is(Code.NODEEXISTS));
                 });

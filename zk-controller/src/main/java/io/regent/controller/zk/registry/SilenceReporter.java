@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * nodes that are silent to it. Session's thread only.
  *
  * <p>The owner calls {@link #observed} with the children of that parent after each change, so whatever another session of this node
- * left, or removed when it expired, is put right too.
+ * left, or removed when it expired, is corrected too.
  */
 public final class SilenceReporter {
 
@@ -50,7 +50,7 @@ public final class SilenceReporter {
         this.nodeId = nodeId;
     }
 
-    /** What all nodes report by these znodes. */
+    /** The reports of all nodes, parsed from the names of these znodes. */
     public static SilenceReports reports(Collection<String> children) {
         Map<Integer, Set<PeerWatch.Silent>> byWitness = new HashMap<>();
         children.forEach(child -> SilenceZnodes.witness(child).ifPresent(id -> byWitness.put(id, new HashSet<>())));
@@ -144,7 +144,7 @@ public final class SilenceReporter {
     private void retry(ZkFailure failure) {
         if (!failureLogged) {
             failureLogged = true;
-            LOG.warn("Silent nodes cannot be reported in {}: {}", SilenceZnodes.PARENT, failure.getMessage());
+            LOG.warn("Cannot report silent nodes in {}: {}", SilenceZnodes.PARENT, failure.getMessage());
         }
         session.thread().schedule(RETRY_MS, () -> {
             working = false;

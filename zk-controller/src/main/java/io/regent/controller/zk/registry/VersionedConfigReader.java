@@ -48,7 +48,7 @@ public final class VersionedConfigReader {
         OtherClusterException(String expected, String found) {
             super(
                     "ZooKeeper does not hold this cluster: " + ClusterIdZnode.PATH + " should be " + expected
-                            + " and is " + found,
+                            + " but is " + found,
                     null,
                     false,
                     false);
@@ -82,7 +82,7 @@ public final class VersionedConfigReader {
             PathUtils.validatePath(ConfigZnode.path(type, name));
             return true;
         } catch (IllegalArgumentException e) {
-            LOG.warn("No znode can have the name {} in {}: {}", name, type.parent(), e.getMessage());
+            LOG.warn("Ignoring {} in {}, which is not a valid znode name: {}", name, type.parent(), e.getMessage());
             return false;
         }
     }
@@ -166,7 +166,7 @@ public final class VersionedConfigReader {
             return Optional.of(
                     new VersionedConfig(ConfigZnode.decode(znode.path(), znode.data()), true, znode.changedAt()));
         } catch (BadZnodeException e) {
-            LOG.error("{}; its earlier configuration stays in force", e.getMessage());
+            LOG.error("{}; the previous configuration stays in effect", e.getMessage());
             return Optional.empty();
         }
     }

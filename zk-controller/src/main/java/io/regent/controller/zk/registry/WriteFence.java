@@ -65,7 +65,7 @@ public final class WriteFence implements BrokerRegistrar.Listener {
         if (lowestTrustedEpoch != NONE) {
             lowestTrustedEpoch = NONE;
             LOG.warn(
-                    "{}; it refuses writes until it has registered again and the controller has confirmed its roles",
+                    "{}; it rejects writes until it has registered again and the controller has confirmed its roles",
                     reason);
         }
     }

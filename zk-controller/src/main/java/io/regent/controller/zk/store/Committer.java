@@ -160,13 +160,13 @@ final class Committer {
     }
 
     private String describe(ZkFailure refusal) {
-        if (refusal.fateUnknown()) {
-            return "its fate is unknown: " + refusal.getMessage();
+        if (refusal.outcomeUnknown()) {
+            return "its outcome is unknown: " + refusal.getMessage();
         }
         if (refusal.is(Code.BADVERSION) && refusal.path().equals(ControllerEpochZnode.PATH)) {
-            return "the term is fenced: " + ControllerEpochZnode.PATH + " is not at version " + term.epochVersion()
-                    + " any more";
+            return "the term is fenced: " + ControllerEpochZnode.PATH + " is no longer at version "
+                    + term.epochVersion();
         }
-        return "it was refused: " + refusal.getMessage();
+        return "ZooKeeper rejected it: " + refusal.getMessage();
     }
 }

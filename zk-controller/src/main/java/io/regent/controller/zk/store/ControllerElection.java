@@ -89,7 +89,7 @@ final class ControllerElection {
 
     /**
      * Replaces a dead controller without reading its znodes again. If they have changed since they were read, ZooKeeper refuses the
-     * multi, and the election goes on as usual.
+     * multi, and the election continues as usual.
      *
      * @param dead the broker id in {@code controller}
      */
@@ -121,7 +121,7 @@ final class ControllerElection {
     private void attempt(ZkHandle handle) {
         if (++tries > MAX_TRIES) {
             running = false;
-            outcome.failed(ControllerZnode.PATH + " changed hands " + MAX_TRIES + " times during one election");
+            outcome.failed(ControllerZnode.PATH + " changed its owner " + MAX_TRIES + " times during one election");
             return;
         }
         Calls.then(
@@ -214,7 +214,7 @@ final class ControllerElection {
         claim.add(Op.setData(ControllerEpochZnode.PATH, ControllerEpochZnode.encode(nextEpoch), epochVersion));
         Calls.then(
                 handle.multi(claim), results -> won(new Term(brokerId, nextEpoch, versionAfter(results))), failure -> {
-                    if (failure.fateUnknown()) {
+                    if (failure.outcomeUnknown()) {
                         resumeLater(handle, failure, () -> readBack(handle, nextEpoch));
                     } else {
                         refused(handle, failure);
@@ -263,13 +263,13 @@ final class ControllerElection {
 
     /** After a conflict with another candidate, tries again. Any other error ends the election; the controller's loop retries it later. */
     private void refused(ZkHandle handle, ZkFailure failure) {
-        if (failure.fateUnknown()) {
+        if (failure.outcomeUnknown()) {
             resumeLater(handle, failure, () -> attempt(handle));
         } else if (failure.is(Code.NODEEXISTS) || failure.is(Code.BADVERSION) || failure.is(Code.NONODE)) {
             attempt(handle);
         } else {
             running = false;
-            outcome.failed("the election was refused: " + failure.getMessage());
+            outcome.failed("ZooKeeper rejected the election: " + failure.getMessage());
         }
     }
 
@@ -279,9 +279,9 @@ final class ControllerElection {
         if (!running || !current) {
             return;
         }
-        if (!failure.fateUnknown()) {
+        if (!failure.outcomeUnknown()) {
             running = false;
-            outcome.failed("the election could not be held: " + failure.getMessage());
+            outcome.failed("the election failed: " + failure.getMessage());
         } else if (session.isConnected()) {
             session.thread().schedule(ZkSession.RETRY_MS, resume);
         } else {

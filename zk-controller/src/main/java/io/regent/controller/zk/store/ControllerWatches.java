@@ -203,8 +203,8 @@ final class ControllerWatches {
     }
 
     /**
-     * Witnesses withdraw their reports on a broker that is gone. That must not overtake the end of its registration, which takes longer
-     * to read, or the broker would count as live for a moment.
+     * Witnesses withdraw their reports on a broker that is gone. The withdrawal must not be reported before the
+     * removal of its registration, which takes longer to read, or the broker would briefly count as live.
      */
     private void reportSilence() {
         if (unreportedSilence.isPresent() && brokers.isCurrent()) {

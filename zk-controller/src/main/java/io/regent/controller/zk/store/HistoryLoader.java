@@ -32,7 +32,7 @@ final class HistoryLoader {
 
     private static final List<String> ROOTS = List.of(KnownBrokersZnode.PATH, LeaderClaimsZnode.PARENT);
 
-    /** A znode of claims has up to some 50 kB, and the reply must stay below the client's limit. */
+    /** A znode of claims has up to about 50 kB, and the reply must stay below the client's limit. */
     private static final int BATCH = 100;
 
     private final ZkHandle handle;
@@ -64,7 +64,9 @@ final class HistoryLoader {
         }
         return all.thenApply(exist -> {
             if (!exist) {
-                LOG.warn("Cannot create {}. Eligible replicas are forgotten when the controller changes.", ROOTS);
+                LOG.warn(
+                        "Cannot create {}. The next controller will not know which replicas are eligible to lead.",
+                        ROOTS);
             }
             return exist;
         });
@@ -73,7 +75,7 @@ final class HistoryLoader {
     /** Whether the znode exists afterwards. */
     private CompletableFuture<Boolean> create(String path) {
         return handle.create(path, new byte[0], CreateMode.PERSISTENT).handle((created, thrown) -> {
-            if (thrown != null && ZkFailure.of(thrown).fateUnknown()) {
+            if (thrown != null && ZkFailure.of(thrown).outcomeUnknown()) {
                 throw ZkFailure.of(thrown);
             }
             return thrown == null || ZkFailure.of(thrown).is(Code.NODEEXISTS);

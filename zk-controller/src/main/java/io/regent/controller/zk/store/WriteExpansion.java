@@ -155,7 +155,8 @@ final class WriteExpansion {
             case Write.DeleteIfUnchanged consume ->
                 Op.delete(consume.path(), consume.znode().version());
             case Write.Delete delete -> Op.delete(delete.path(), delete.expectedVersion());
-            case Write.DeleteTree tree -> throw new IllegalArgumentException(tree + " is no single operation");
+            case Write.DeleteTree tree ->
+                throw new IllegalArgumentException(tree + " does not map to a single operation");
         };
     }
 

@@ -60,6 +60,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     private final TopicCache topicCache;
     private final ControllerWatches watches;
     private final SilenceReporter silence;
+    private final DeletionMarkers deletionMarkers;
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.controller", "KafkaController");
 
     private Consumer<StoreEvent> listener = event -> {};
@@ -76,10 +77,6 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     /** What earlier terms have stored; empty until it is read for this term. */
     private Optional<StoredHistory> history = Optional.empty();
-    /** The topics in the last report of deletion markers. */
-    private Set<String> markedForDeletion = Set.of();
-    /** Deletion markers that are not reported yet, since the cache has not read all of their topics. */
-    private Optional<Event.DeletionsObserved> deferredDeletions = Optional.empty();
 
     /**
      * @param idIsOurs whether this session holds the registration of the broker id; called on the session's thread
@@ -96,6 +93,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         this.session = session;
         this.election = new ControllerElection(brokerId, session, idIsOurs, badZnodes, new Outcome());
         this.topicCache = new TopicCache(session, badZnodes, newTopicId, new CacheListener());
+        this.deletionMarkers = new DeletionMarkers(topicCache, this::report);
         this.silence = new SilenceReporter(session, brokerId);
         this.watches = new ControllerWatches(
                 session,
@@ -107,7 +105,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 this::loadIfCurrent);
     }
 
-    /** Starts reading the topics, before {@link #start}. So a node that is elected soon after its start has read them already. */
+    /** Starts reading the topics before {@link #start}, so that a node that is elected soon after its start already has them. */
     public void prepare() {
         session.thread().execute(() -> {
             if (!prepared && !closed) {
@@ -185,7 +183,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 committer.commit(ticket, writes);
                 topicCache.pauseWatchesFor(committer.writesInARow());
             } else {
-                report(new StoreEvent.CommitFailed(term, ticket, "the term is over"));
+                report(new StoreEvent.CommitFailed(term, ticket, "the term has ended"));
             }
         });
     }
@@ -232,7 +230,9 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                             RegistrationMarks.removal(handle, brokerId, brokerEpoch),
                             removal -> removal.ifPresent(ops -> remove(guarded(term.epochVersion(), ops))),
                             failure -> LOG.info(
-                                    "The registration of broker {} was not read: {}", brokerId, failure.getMessage())));
+                                    "Cannot read the registration of dead broker {}; it stays until its session expires: {}",
+                                    brokerId,
+                                    failure.getMessage())));
         });
     }
 
@@ -256,14 +256,17 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 .toList();
     }
 
-    /** Removes znodes of a dead node. The watches report the effect. If it fails, the znodes go when that node's session expires. */
+    /** Removes znodes of a dead node. The watches report the effect. If it fails, the znodes are removed when that node's session expires. */
     private void remove(List<Op> guarded) {
         String path = guarded.get(guarded.size() - 1).getPath();
         session.handle()
                 .ifPresent(handle -> Calls.then(
                         handle.multi(guarded),
-                        removed -> LOG.debug("{} is removed", path),
-                        failure -> LOG.info("{} was not removed: {}", path, failure.getMessage())));
+                        removed -> LOG.debug("Removed {}", path),
+                        failure -> LOG.info(
+                                "Cannot remove {}; it stays until it is replaced or its session expires: {}",
+                                path,
+                                failure.getMessage())));
     }
 
     @Override
@@ -296,7 +299,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                         topicCache.readWithoutPauses();
                     }
                 },
-                failure -> LOG.debug("{} was not read: {}", ControllerZnode.PATH, failure.getMessage()));
+                failure -> LOG.debug("Cannot read {}: {}", ControllerZnode.PATH, failure.getMessage()));
     }
 
     private void begin(ZkHandle handle) {
@@ -306,7 +309,8 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     @Override
     public void reconnected(ZkHandle handle) {
-        // ZooKeeper's client sets persistent watches again, but missed changes are not replayed.
+        // Watches end with the connection (see PlainClientConfig), so they must be set again and their znodes read
+        // again.
         if (started) {
             watches.watch(handle);
         }
@@ -324,12 +328,12 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     private void endTerm() {
         if (committer != null) {
-            committer.stop("the term is over");
+            committer.stop("the term has ended");
         }
         committer = null;
         history = Optional.empty();
         committing.clear();
-        deferredDeletions = Optional.empty();
+        deletionMarkers.termEnded();
         topicCache.follow();
     }
 
@@ -410,7 +414,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
         @Override
         public void caughtUp() {
-            deferredDeletions.ifPresent(ZkStore.this::reportDeletions);
+            deletionMarkers.cacheCaughtUp();
         }
 
         @Override
@@ -450,7 +454,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         if (!isActive(term)) {
             return;
         }
-        if (failure.fateUnknown()) {
+        if (failure.outcomeUnknown()) {
             session.thread().schedule(ZkSession.RETRY_MS, () -> {
                 if (isActive(term)) {
                     loadHistory(handle, term);
@@ -476,35 +480,15 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         watches.reportRequests();
     }
 
-    /**
-     * Reports a change, but deletion markers only after their topics. The controller removes a marker whose topic it does not know,
-     * and a tool may create a topic and its marker right after each other.
-     */
     private void reportWatched(StoreEvent event) {
-        if (event instanceof StoreEvent.Observed(Event.DeletionsObserved deletions)) {
-            boolean isUnknown = deletions.topics().stream()
-                    .anyMatch(name -> topicCache.topics().topic(name).isEmpty());
-            if (isUnknown && topicCache.isBehind()) {
-                deferredDeletions = Optional.of(deletions);
-            } else {
-                reportDeletions(deletions);
-            }
-        } else {
-            if (event instanceof StoreEvent.EpochObserved(int epoch)) {
+        switch (event) {
+            case StoreEvent.Observed(Event.DeletionsObserved deletions) -> deletionMarkers.observed(deletions);
+            case StoreEvent.EpochObserved(int epoch) -> {
                 election.epochSeen(epoch);
+                report(event);
             }
-            report(event);
+            default -> report(event);
         }
-    }
-
-    /** When a marker is gone, its topic is reported again: it may have been created anew while the old one was being deleted. */
-    private void reportDeletions(Event.DeletionsObserved deletions) {
-        deferredDeletions = Optional.empty();
-        report(new StoreEvent.Observed(deletions));
-        markedForDeletion.stream()
-                .filter(name -> !deletions.topics().contains(name))
-                .forEach(topicCache::reportAgain);
-        markedForDeletion = deletions.topics();
     }
 
     private static TopicId randomTopicId() {

@@ -96,7 +96,7 @@ abstract class ZkSessionContract {
                 List.of(creation("/t/new", ""), Op.check("/t", 7), Op.setData("/t", bytes("changed"), -1))));
         assertThat(refused.is(Code.BADVERSION)).isTrue();
         assertThat(refused.getMessage()).contains("/t").doesNotContain("/t/new");
-        assertThat(refused.fateUnknown()).isFalse();
+        assertThat(refused.outcomeUnknown()).isFalse();
         assertThat(read("/t/new")).isEmpty();
         assertThat(read("/t").orElseThrow().version()).isZero();
     }
@@ -372,7 +372,7 @@ abstract class ZkSessionContract {
     @Test
     void aCallWhoseReplyIsLostFailsWithAnUnknownOutcome() {
         ZkFailure lost = failure(zk.losingReply(session, () -> handle.multi(List.of(creation("/t/unheard", "")))));
-        assertThat(lost.fateUnknown()).isTrue();
+        assertThat(lost.outcomeUnknown()).isTrue();
         zk.await(() -> zk.get(other.read("/t/unheard")).isPresent());
     }
 }

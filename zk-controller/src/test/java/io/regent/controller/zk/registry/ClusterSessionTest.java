@@ -99,6 +99,6 @@ class ClusterSessionTest {
         zk.set(ID, OURS);
         awaitEvents("suspended", "expired", "began");
 
-        assertThat(errors()).singleElement().asString().contains("/cluster/id should be ours and is missing");
+        assertThat(errors()).singleElement().asString().contains("/cluster/id should be ours but is missing");
     }
 }

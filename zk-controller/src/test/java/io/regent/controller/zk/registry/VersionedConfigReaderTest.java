@@ -102,7 +102,7 @@ class VersionedConfigReaderTest {
         zookeeper.delete(ClusterIdZnode.PATH);
         assertThatThrownBy(() -> get(reads.read(EntityType.TOPICS, List.of("keep"))))
                 .hasCauseInstanceOf(VersionedConfigReader.OtherClusterException.class)
-                .hasMessageContaining("/cluster/id should be ours and is missing");
+                .hasMessageContaining("/cluster/id should be ours but is missing");
 
         zookeeper.create(ClusterIdZnode.PATH, new String(ClusterIdZnode.encode("other"), StandardCharsets.UTF_8));
         assertThatThrownBy(() -> get(reads.names(EntityType.IPS)))

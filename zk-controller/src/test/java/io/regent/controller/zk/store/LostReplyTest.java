@@ -46,7 +46,7 @@ class LostReplyTest extends LossyStore {
 
         StoreEvent.CommitFailed failed = probe.awaitEvent(StoreEvent.CommitFailed.class);
         assertThat(failed.ticket()).isEqualTo(3);
-        assertThat(failed.reason()).contains("fate is unknown");
+        assertThat(failed.reason()).contains("outcome is unknown");
         assertThat(zk.read("/brokers/topics/t")).as("it took effect").isEqualTo("{}");
         assertThat(zk.stat("/brokers/topics/t").getVersion()).isZero();
     }

@@ -101,7 +101,21 @@ class ZkStoreCommitTest {
     }
 
     @Test
-    void noCommitSucceedsAfterAFailedOne() {
+    void noCommitSucceedsAfterAFailedOne() throws Exception {
+        commit(0, new Write.Delete("/brokers/topics/nothing", -1));
+        probe.awaitEvent(StoreEvent.CommitCollided.class);
+
+        commit(1, new Write.Create("/brokers/topics/t", data("")));
+
+        probe.awaitEvent(StoreEvent.CommitFailed.class, failed -> failed.ticket() == 1);
+        // The store's session serves requests in order: once it has won again, any earlier write has taken effect.
+        store.renewTerm(term);
+        probe.awaitEvent(StoreEvent.Elected.class, elected -> !elected.term().equals(term));
+        assertThat(zk.exists("/brokers/topics/t")).isFalse();
+    }
+
+    @Test
+    void commitsInFlightBehindAFailedOneAreNotReportedAsDurable() {
         commit(0, new Write.Delete("/brokers/topics/nothing", -1));
         for (int ticket = 1; ticket <= 40; ticket++) {
             commit(ticket, new Write.Create("/brokers/topics/t" + ticket, data("")));

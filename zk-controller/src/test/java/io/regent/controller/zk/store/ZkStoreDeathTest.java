@@ -3,12 +3,14 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
 import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ZkFixture;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.metadata.znode.BrokerZnode;
 import java.util.List;
@@ -19,16 +21,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Dead nodes are removed from ZooKeeper with version checks, so that a late or wrong report removes no other node. */
 class ZkStoreDeathTest {
 
-    /** At most. Each is sent after the reply to the previous one. */
-    private static final int CALLS_TO_DEREGISTER = 6;
-
     private final List<Long> epochs = new CopyOnWriteArrayList<>();
     private ZkFixture zk;
-    private ZooKeeperSession session;
     private ZkStore active;
     private StoreProbe activeProbe;
     private Term term;
@@ -36,8 +35,7 @@ class ZkStoreDeathTest {
     @BeforeEach
     void start() throws Exception {
         zk = new ZkFixture().withRoots();
-        session = zk.session("active");
-        active = zk.own(new ZkStore(session, 1, () -> false));
+        active = zk.own(new ZkStore(zk.session("active"), 1, () -> false));
         activeProbe = new StoreProbe();
         active.start(activeProbe);
         activeProbe.awaitEvent(StoreEvent.SessionStarted.class);
@@ -122,17 +120,32 @@ class ZkStoreDeathTest {
     void aReplacedControllerDeregistersNoBroker() throws Exception {
         long epoch = register();
         zk.set("/controller_epoch", "8");
-        active.deregisterDeadBroker(term, 2, epoch);
-        // One session's calls are served in order.
-        for (int call = 0; call < CALLS_TO_DEREGISTER; call++) {
-            handle().sync("/").get(10, TimeUnit.SECONDS);
-        }
+
+        String outcome = nextLogLineOfTheStore(() -> active.deregisterDeadBroker(term, 2, epoch));
+
+        assertThat(outcome).contains("/brokers/ids/2", "BADVERSION at /controller_epoch");
         assertThat(zk.stat("/brokers/ids/2").getCzxid()).isEqualTo(epoch);
     }
 
-    private ZkHandle handle() throws Exception {
-        CompletableFuture<ZkHandle> handle = new CompletableFuture<>();
-        session.thread().execute(() -> handle.complete(session.handle().orElseThrow()));
-        return handle.get(10, TimeUnit.SECONDS);
+    /** The store reports the outcome of a removal only in its log. */
+    private static String nextLogLineOfTheStore(Runnable action) throws Exception {
+        CompletableFuture<String> line = new CompletableFuture<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                line.complete(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(ZkStore.class);
+        logger.setLevel(Level.DEBUG);
+        logger.addAppender(appender);
+        try {
+            action.run();
+            return line.get(10, TimeUnit.SECONDS);
+        } finally {
+            logger.detachAppender(appender);
+            logger.setLevel(null);
+        }
     }
 }

@@ -1,10 +1,9 @@
 package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.it.PeerProcess.Result;
-import java.nio.file.Files;
+import io.regent.testing.Programs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,7 @@ class ClientsIT {
 
     @Test
     void kcatProducesToATopicThatIsCreatedByItAndConsumesFromIt() throws Exception {
-        assumeTrue(PeerProcess.isInstalled("kcat"), "kcat is not installed");
+        Programs.require("kcat");
         String input =
                 IntStream.range(0, RECORDS).mapToObj(i -> "value-" + i + "\n").collect(Collectors.joining());
 
@@ -61,7 +60,7 @@ class ClientsIT {
 
     @Test
     void kcatConsumesInAGroup() throws Exception {
-        assumeTrue(PeerProcess.isInstalled("kcat"), "kcat is not installed");
+        Programs.require("kcat");
         produceWithKcat("one\ntwo\nthree\n", "kcat-group");
 
         String consumed = kcat("", "-G", "kcats", "-X", "auto.offset.reset=earliest", "-c", "3", "-q", "kcat-group");
@@ -71,7 +70,7 @@ class ClientsIT {
 
     @Test
     void kcatProducesInATransaction() throws Exception {
-        assumeTrue(PeerProcess.isInstalled("kcat"), "kcat is not installed");
+        Programs.require("kcat");
         createTopic("kcat-transaction");
         kcat("one\ntwo\nthree\n", "-P", "-t", "kcat-transaction", "-X", "transactional.id=kcat");
 
@@ -95,9 +94,7 @@ class ClientsIT {
     }
 
     private static void assertLibrdkafkaTransactions(ItCluster on) throws Exception {
-        assumeTrue(
-                Files.isDirectory(Path.of("/usr/lib/python3/dist-packages/confluent_kafka")),
-                "python3-confluent-kafka is not installed");
+        Programs.requirePackage("python3-confluent-kafka", Path.of("/usr/lib/python3/dist-packages/confluent_kafka"));
         String topic = "librdkafka-transaction";
         on.create(new NewTopic(topic, 1, (short) on.local().brokers().size()));
 

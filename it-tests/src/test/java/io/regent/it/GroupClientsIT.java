@@ -2,11 +2,10 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.cli.node.Signal;
+import io.regent.testing.Programs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -82,10 +81,9 @@ class GroupClientsIT {
 
     @Test
     void librdkafkaKafkajsAndSaramaGoOn() throws Exception {
-        assumeTrue(PeerProcess.isInstalled("kcat"), "kcat is not installed");
-        assumeTrue(
-                PeerProcess.isInstalled("go") && Files.isDirectory(DEBIAN_GO.resolve("src/github.com/Shopify/sarama")),
-                "sarama is not installed");
+        Programs.require("kcat");
+        Programs.require("go");
+        Programs.requirePackage("golang-github-shopify-sarama-dev", DEBIAN_GO.resolve("src/github.com/Shopify/sarama"));
         String sarama = "target/sarama-members";
         PeerProcess.run(
                         List.of(

@@ -2,19 +2,21 @@ package io.regent.it;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** Prepares the scripts that use kafkajs. A test that needs one is skipped where kafkajs cannot be had. */
+/** Prepares the scripts that use kafkajs. A test that needs one is skipped if npm cannot download kafkajs. */
 final class KafkaJs {
     private KafkaJs() {}
 
     /** Returns a copy of the script, in a place where it finds kafkajs. */
     static Path install(String script) throws IOException, InterruptedException {
-        assumeTrue(PeerProcess.isInstalled("node") && PeerProcess.isInstalled("npm"), "node is not installed");
+        Programs.require("node");
+        Programs.require("npm");
         // One for each script: two JVMs run tests side by side.
         Path modules = Files.createDirectories(Path.of("target", "node", script));
         PeerProcess.Result installed = PeerProcess.run(

@@ -2,9 +2,7 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Splitter;
 import io.regent.cli.node.RegentJvm;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -115,15 +113,5 @@ final class PeerProcess {
                     command + " did not end within " + TIMEOUT_S + " s; it printed: " + output.join());
         }
         return new Result(process.exitValue(), output.join());
-    }
-
-    /** Whether a program of this name is on the path. */
-    static boolean isInstalled(String program) {
-        for (String directory : Splitter.on(File.pathSeparatorChar).split(System.getenv("PATH"))) {
-            if (Files.isExecutable(Path.of(directory, program))) {
-                return true;
-            }
-        }
-        return false;
     }
 }

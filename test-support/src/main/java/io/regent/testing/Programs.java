@@ -1,19 +1,45 @@
 package io.regent.testing;
 
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
-/** The programs of this machine that some tests need. */
+/**
+ * The programs and libraries of this machine that some tests need. A test is skipped if one is missing, so that a JDK and Maven
+ * are enough to build. Where the environment variable {@value #REQUIRED} is {@code true}, as in CI, the test fails instead.
+ */
 public final class Programs {
+    private static final String REQUIRED = "REGENT_TEST_PROGRAMS_REQUIRED";
+
     private Programs() {}
 
-    /** Skips the test where the program is not on the PATH. */
+    /** Returns the executable of a program on the PATH. */
     public static File find(String program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(directory -> new File(directory, program))
                 .filter(File::canExecute)
                 .findFirst()
-                .orElseGet(() -> Assumptions.abort("no " + program + " on the PATH"));
+                .orElseGet(() -> missing(program + " is not on the PATH"));
+    }
+
+    /** Returns normally only if the program is on the PATH. */
+    public static void require(String program) {
+        find(program);
+    }
+
+    /** Returns normally only if the directory that a Debian package installs exists. */
+    public static void requirePackage(String debianPackage, Path directory) {
+        if (!Files.isDirectory(directory)) {
+            missing(debianPackage + " is not installed");
+        }
+    }
+
+    private static File missing(String reason) {
+        return Boolean.parseBoolean(System.getenv(REQUIRED))
+                ? Assertions.fail(reason + ", and " + REQUIRED + " forbids skipping the test")
+                : Assumptions.abort(reason);
     }
 }

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestExecutionResult.Status;
@@ -42,6 +44,7 @@ public final class QuietOutput implements TestExecutionListener {
     private int run;
     private int skipped;
     private int failed;
+    private final Set<String> skipReasons = new TreeSet<>();
 
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
@@ -52,6 +55,7 @@ public final class QuietOutput implements TestExecutionListener {
         run = 0;
         skipped = 0;
         failed = 0;
+        skipReasons.clear();
         name = nameOf(plan);
         out = System.out;
         err = System.err;
@@ -94,6 +98,7 @@ public final class QuietOutput implements TestExecutionListener {
             result.getThrowable().ifPresent(thrown -> thrown.printStackTrace(System.out));
         } else if (result.getStatus() == Status.ABORTED) {
             skipped++;
+            result.getThrowable().map(Throwable::getMessage).ifPresent(skipReasons::add);
         }
     }
 
@@ -115,6 +120,7 @@ public final class QuietOutput implements TestExecutionListener {
         System.out.print(String.format(
                 "%s %6.1f s %4d tests%s  %s%n",
                 failed > 0 ? "FAILED" : "ok    ", seconds, run, skipped > 0 ? ", " + skipped + " skipped" : "", name));
+        skipReasons.forEach(reason -> System.out.println("       skipped: " + reason));
         if (failed > 0) {
             printKept();
         }

@@ -22,6 +22,10 @@
       <source>${project.basedir}/../ARCHITECTURE.md</source>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.basedir}/../CONTRIBUTING.md</source>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

@@ -37,6 +37,10 @@ class ControllerBenchIT {
         assertThat(report).containsPattern("Regent: all 1[67]\\d\\d states that brokers received match ZooKeeper");
         assertThat(report).contains("Standby during another broker failure: caught up", "Takeover 1 s after");
         assertThat(Files.readString(json)).contains("\"standbyToldMs\"").doesNotContainPattern(NOT_MEASURED);
+        // The names of the steps are keys in the JSON, so they must not change.
+        assertThat(Files.readString(json))
+                .contains("\"cold start\"", "\"takeover 1\"", "\"death of broker 1\"", "\"return of broker 1\"")
+                .contains("\"topic 1 of 50 partitions\"", "\"small things 1\"", "\"a standby that keeps up\"");
         assertThat(directory.resolve("files")).doesNotExist();
     }
 }

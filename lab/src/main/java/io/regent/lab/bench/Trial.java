@@ -99,9 +99,10 @@ final class Trial {
             samples.addNanos(Figure.CREATE_ANSWERED, times.responseNanos());
             samples.addNanos(Figure.CREATE_ALL_SENT, times.allSentNanos());
         });
-        timed("small changes " + round, () -> new SmallTrials(bed, samples).run(round));
+        timed("small things " + round, () -> new SmallTrials(bed, samples).run(round));
     }
 
+    /** @param what the name of the step. It is a key in the JSON file, so scripts depend on it. */
     private void timed(String what, Runnable work) {
         timed(what, bed.controller(), work);
     }

@@ -2,6 +2,7 @@ package io.regent.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.testing.Tables;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,18 +26,17 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every MBean that a broker and controller of commit 1b3762d registered is there under its name, with its attributes. */
+/** Every MBean that a broker and controller of a released commit registered is there under its name, with its attributes. */
 class JmxNamesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
     void everyBeanHasItsNameAndItsAttributes(@TempDir Path dir) throws Exception {
         try (EmbeddedBroker broker = new EmbeddedBroker(dir.resolve("logs"))) {
             use(broker);
             Awaitility.await()
-                    .atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(beans())
-                            .containsAll(Tables.lines("jmx-names.txt").toList()));
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(beans()).containsAll(Tables.lines(getClass(), "jmx-names.txt")));
             ObjectName rates = new ObjectName("kafka.network:name=RequestsPerSec,*");
             assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(rates, null))
                     .as("names in the order that rules of exporters expect")
@@ -56,7 +56,7 @@ class JmxNamesTest {
             producer.send(new ProducerRecord<>("orders", "key", "value")).get(30, TimeUnit.SECONDS);
             consumer.subscribe(List.of("orders"));
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
         }
     }
@@ -71,7 +71,8 @@ class JmxNamesTest {
                         .map(MBeanFeatureInfo::getName)
                         .sorted()
                         .collect(Collectors.joining(","));
-                beans.add(name.getCanonicalName() + " " + attributes);
+                String bean = name.getCanonicalName().replaceAll("logDirectory=\"[^\"]*\"", "logDirectory=DIR");
+                beans.add(bean + " " + attributes);
             }
         }
         return beans;

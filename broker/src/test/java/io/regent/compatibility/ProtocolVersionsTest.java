@@ -2,6 +2,7 @@ package io.regent.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.testing.Tables;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client that talked to commit 1b3762d finds every request served in every version that was. */
+/** A client that talked to a released commit finds every request served in every version that was. */
 class ProtocolVersionsTest {
 
     @Test
@@ -28,13 +29,15 @@ class ProtocolVersionsTest {
         try (EmbeddedBroker broker = new EmbeddedBroker(dir.resolve("logs"))) {
             served = served(broker);
         }
-        assertThat(Tables.lines("protocol-versions.txt")).isNotEmpty().allSatisfy(line -> {
-            String[] words = line.split(" ", -1);
-            ApiVersion versions = served.get(words[0]);
-            assertThat(versions).as(line).isNotNull();
-            assertThat((int) versions.minVersion()).as(line).isLessThanOrEqualTo(Integer.parseInt(words[1]));
-            assertThat((int) versions.maxVersion()).as(line).isGreaterThanOrEqualTo(Integer.parseInt(words[2]));
-        });
+        assertThat(Tables.lines(getClass(), "protocol-versions.txt"))
+                .isNotEmpty()
+                .allSatisfy(line -> {
+                    String[] words = line.split(" ", -1);
+                    ApiVersion versions = served.get(words[0]);
+                    assertThat(versions).as(line).isNotNull();
+                    assertThat((int) versions.minVersion()).as(line).isLessThanOrEqualTo(Integer.parseInt(words[1]));
+                    assertThat((int) versions.maxVersion()).as(line).isGreaterThanOrEqualTo(Integer.parseInt(words[2]));
+                });
     }
 
     /** What the broker advertises, by the request's name. */
@@ -48,8 +51,8 @@ class ProtocolVersionsTest {
             out.writeInt(request.remaining());
             out.write(request.array(), request.arrayOffset() + request.position(), request.remaining());
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            ByteBuffer answer = ByteBuffer.wrap(in.readNBytes(in.readInt()));
-            ApiVersionsResponse response = (ApiVersionsResponse) AbstractResponse.parseResponse(answer, header);
+            ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+            ApiVersionsResponse response = (ApiVersionsResponse) AbstractResponse.parseResponse(frame, header);
             Map<String, ApiVersion> served = new TreeMap<>();
             response.data().apiKeys().forEach(api -> served.put(ApiKeys.forId(api.apiKey()).name, api));
             return served;

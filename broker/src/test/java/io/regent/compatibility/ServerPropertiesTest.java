@@ -3,6 +3,7 @@ package io.regent.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.testing.Tables;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,15 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every key of server.properties that commit 1b3762d knew is known, has the same type, and means the same when it is not set. */
+/** Every key of server.properties that a released commit knew is known, has the same type, and means the same when it is not set. */
 class ServerPropertiesTest {
 
     @Test
     void everyKeyIsKnownAndHasItsDefault() {
-        assertThat(keys()).containsAll(Tables.lines("server-properties.txt").toList());
+        assertThat(keys()).containsAll(Tables.lines(getClass(), "server-properties.txt"));
     }
 
-    /** Classes of plugins that it never made. */
+    /** Commit 1b3762d never instantiated these plugins. */
     @ParameterizedTest
     @CsvSource({
         "metric.reporters, com.example.NotThere",
@@ -28,7 +29,7 @@ class ServerPropertiesTest {
         "principal.builder.class, java.lang.String",
         "client.quota.callback.class, java.lang.String",
     })
-    void whatWasTakenWithoutALookIsStillTaken(String key, String value) {
+    void pluginClassesThatWereNotCheckedAreStillAccepted(String key, String value) {
         assertThat(BrokerConfig.fromMap(Map.of("zookeeper.connect", "localhost:2181", key, value))
                         .given())
                 .containsEntry(key, value);

@@ -3,15 +3,17 @@ package io.regent.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.testing.Tables;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code dist/container/start} runs in a container, with a {@code regent} that only prints its arguments. */
+/** What {@code dist/container/start} runs in a container, with a {@code regent} that only prints its arguments and saves its environment. */
 class ContainerStartTest {
     private static final Path SCRIPT = Path.of("..", "dist", "container", "start");
     private static final List<String> BROKER = List.of("broker", "/opt/regent/server.properties");
@@ -51,6 +53,21 @@ class ContainerStartTest {
     }
 
     @Test
+    void everyPromisedVariableHasItsEffect() {
+        assertThat(Tables.lines(getClass(), "container-variables.txt")).allSatisfy(line -> {
+            List<List<String>> columns = Stream.of(line.split(" \\| ", -1))
+                    .map(column -> column.equals("-") ? List.<String>of() : List.of(column.split(" ", -1)))
+                    .toList();
+            String[] variable = columns.get(0).get(0).split("=", 2);
+
+            assertThat(overrides(Map.of(variable[0], variable[1]))).containsExactlyInAnyOrderElementsOf(columns.get(1));
+            assertThat(Files.readAllLines(directory.resolve("regent.env")))
+                    .map(String::strip)
+                    .containsAll(columns.get(2));
+        });
+    }
+
+    @Test
     void argumentsAreAnotherCommand() throws Exception {
         assertThat(start(Map.of("KAFKA_BROKER_ID", "1"), "drill", "--kills", "2"))
                 .containsExactly("drill", "--kills", "2");
@@ -68,7 +85,8 @@ class ContainerStartTest {
     }
 
     private List<String> start(Map<String, String> environment, String... arguments) throws Exception {
-        Path regent = Files.writeString(directory.resolve("regent"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        Path regent =
+                Files.writeString(directory.resolve("regent"), "#!/bin/sh\nenv > \"$0.env\"\nprintf '%s\\n' \"$@\"\n");
         assertThat(regent.toFile().setExecutable(true)).isTrue();
         List<String> command = new ArrayList<>(List.of("/bin/sh", SCRIPT.toString()));
         command.addAll(List.of(arguments));

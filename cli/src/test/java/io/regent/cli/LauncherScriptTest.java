@@ -120,6 +120,16 @@ class LauncherScriptTest {
     }
 
     @Test
+    void aBrokerTakesKafkasHeapOptionsUnlessItHasRegents() throws Exception {
+        Path java = java("25", release("25", "Any"));
+
+        assertThat(run(java, Map.of("KAFKA_HEAP_OPTS", "-Xmx1g"), "broker")).contains("-Xmx1g");
+        assertThat(run(java, Map.of("KAFKA_HEAP_OPTS", "-Xmx1g", "REGENT_HEAP_OPTS", "-Xmx2g"), "broker"))
+                .contains("-Xmx2g")
+                .doesNotContain("-Xmx1g");
+    }
+
+    @Test
     void aClusterSaysThatItsNodesCannotShareAJmxPort() throws Exception {
         assertThat(run(java("25", release("25", "Any")), Map.of("JMX_PORT", "9999"), "cluster", "up"))
                 .anyMatch(line -> line.contains("JMX_PORT"))

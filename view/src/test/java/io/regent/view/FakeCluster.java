@@ -33,6 +33,7 @@ public final class FakeCluster implements ControllerInsight {
     public volatile boolean serving = true;
     public volatile List<Reassignment> reassignments = List.of();
     public volatile List<OpenTransaction> transactions = List.of();
+    public volatile List<PastTerm> terms = List.of();
 
     private final Map<String, Uuid> topicIds = new HashMap<>();
     private volatile int controller = 1;
@@ -108,7 +109,7 @@ public final class FakeCluster implements ControllerInsight {
 
     @Override
     public List<PastTerm> terms() {
-        return List.of();
+        return terms;
     }
 
     @Override

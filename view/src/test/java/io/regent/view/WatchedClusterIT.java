@@ -10,6 +10,7 @@ import io.regent.broker.BrokerServer;
 import io.regent.broker.StartupException;
 import io.regent.testing.Browser;
 import io.regent.testing.Programs;
+import io.regent.testing.Tables;
 import io.regent.testing.TestPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -26,6 +32,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
@@ -43,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchedClusterIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BROKERS = 3;
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
 
     /** Stores when the page first named another controller than this one. */
     private static final String NOTE_NEXT_CONTROLLER = """
@@ -140,6 +149,64 @@ class WatchedClusterIT {
             });
             assertThat(prometheus.warnings()).isEmpty();
         }
+    }
+
+    @Test
+    void everyPromisedMetricHasItsNameTypeAndLabels() throws Exception {
+        produceWithQuota();
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(series()).containsAll(Tables.lines(getClass(), "prometheus-names.txt")));
+    }
+
+    @Test
+    void theStagesOfATakeoverHaveTheirPromisedNames() {
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertThat(BROKER_PROCESSES)
+                        .anySatisfy(broker -> assertThat(
+                                        cluster(broker).at("/terms/0/stagesMs").fieldNames())
+                                .toIterable()
+                                .contains("elected", "loaded", "decided", "committed", "announced")));
+    }
+
+    /** A client has metrics only while it has a quota, which reaches the brokers some time after it is set. */
+    static void produceWithQuota() throws Exception {
+        Map<String, Object> client = Map.of("bootstrap.servers", bootstrap(), "client.id", "limited");
+        try (Admin admin = Admin.create(client);
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            ClientQuotaAlteration quota = new ClientQuotaAlteration(
+                    new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "limited")),
+                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e9)));
+            admin.alterClientQuotas(List.of(quota)).all().get();
+            Awaitility.await().atMost(SOON).untilAsserted(() -> {
+                producer.send(new ProducerRecord<>("orders", "value")).get();
+                assertThat(series()).anyMatch(line -> line.startsWith("kafka_server_quota_byte_rate "));
+            });
+        }
+    }
+
+    /** A line for each series of any broker: its name, its type and the names of its labels. A quantile keeps its value. */
+    static Set<String> series() throws Exception {
+        Set<String> series = new TreeSet<>();
+        for (BrokerProcess broker : BROKER_PROCESSES) {
+            String type = "";
+            for (String line : broker.get("metrics").body().lines().toList()) {
+                if (line.startsWith("# TYPE ")) {
+                    type = line.substring(line.lastIndexOf(' ') + 1);
+                } else if (!line.startsWith("#")) {
+                    Stream<String> labels = LABEL.matcher(line)
+                            .results()
+                            .map(label -> label.group(1).equals("quantile") ? label.group() : label.group(1))
+                            .sorted();
+                    series.add(Stream.concat(Stream.of(line.split("[{ ]", 2)[0], type), labels)
+                            .collect(Collectors.joining(" ")));
+                }
+            }
+        }
+        return series;
     }
 
     @Test

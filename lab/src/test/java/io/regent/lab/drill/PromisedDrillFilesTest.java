@@ -1,0 +1,58 @@
+package io.regent.lab.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.lab.drill.fault.Victim;
+import io.regent.testing.Tables;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** A drill file that was written for a released commit is accepted, and means the same. No drill is run. */
+class PromisedDrillFilesTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"any-death", "upgrade", "zookeeper", "every-fault", "own-cluster", "other-cluster"})
+    void aFileHasTheSameOptionsAndSteps(String name) throws URISyntaxException {
+        List<String> promised = Tables.lines(getClass(), "drill-plans.txt").stream()
+                .filter(line -> line.startsWith(name + ": "))
+                .map(line -> line.substring(name.length() + 2))
+                .toList();
+
+        assertThat(planOf(Path.of(
+                        getClass().getResource("promised/" + name + ".drill").toURI())))
+                .containsExactlyElementsOf(promised);
+    }
+
+    static List<String> planOf(Path path) {
+        DrillFile file = DrillFile.read(path);
+        DrillCommand.checkOptions(file, path);
+        CommandLine command = new CommandLine(new DrillCommand());
+        List<String> lines = new ArrayList<>();
+        for (OptionSpec option :
+                command.parseArgs(file.options().toArray(String[]::new)).matchedOptionsSet()) {
+            lines.add(option.longestName() + " " + option.getValue());
+        }
+        DrillPlan plan = ((DrillOptions) command.getMixins().get("options")).plan(null, Optional.of(file));
+        lines.add("timeout " + plan.timeoutMs() + " ms");
+        plan.steps().forEach(step -> lines.add(describe(step)));
+        return lines;
+    }
+
+    private static String describe(Step step) {
+        String victim = Stream.of("controller", "leader", "follower", "each", "2")
+                .filter(word -> Victim.parse(word).equals(step.victim()))
+                .findFirst()
+                .orElseThrow();
+        String expected =
+                step.expectedMs().isPresent() ? ", expect " + step.expectedMs().getAsLong() + " ms" : "";
+        return step.fault().name() + ", victim " + victim + ", rounds " + step.rounds() + ", pause " + step.pauseMs()
+                + " ms" + expected;
+    }
+}

@@ -1,0 +1,117 @@
+package io.regent.view;
+
+import static io.regent.view.FakeCluster.state;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.broker.AdminEndpoint;
+import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.txn.OpenTransaction;
+import io.regent.controller.loop.PastTerm;
+import io.regent.testing.Tables;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A script that was written for a released commit finds every HTTP route, and every field of the JSON with its type. */
+class PromisedRoutesTest {
+    private final FakeCluster cluster = new FakeCluster();
+
+    @AutoClose
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @AutoClose
+    private AdminEndpoint.Running endpoint;
+
+    /** A cluster after a failover, in which no list is empty and optional values are both present and absent. */
+    @BeforeEach
+    void serve() throws IOException {
+        cluster.reassignments = List.of(new Reassignment("orders", 0, List.of(3), List.of(1), 300, 700));
+        cluster.transactions = List.of(new OpenTransaction("payments", "Ongoing", 1, 60_000, 3));
+        cluster.terms = List.of(new PastTerm(1, 1, Map.of("elected", 5L)));
+        endpoint = new HttpAdminEndpoint().serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), cluster.insight());
+        cluster.announce(
+                List.of(1, 2),
+                List.of(
+                        state("orders", 0, 2, List.of(1, 2), List.of(2, 1)),
+                        state("orders", 1, 2, List.of(2), List.of(2, 4))));
+        awaitLeaderless(0);
+        cluster.die(2);
+        cluster.announce(
+                List.of(1),
+                List.of(
+                        state("orders", 0, 1, List.of(1), List.of(2, 1)),
+                        state("orders", 1, -1, List.of(2), List.of(2, 4))));
+        awaitLeaderless(1);
+    }
+
+    private void awaitLeaderless(int partitions) {
+        Awaitility.await().untilAsserted(() -> {
+            JsonNode counts = json("/cluster").get("partitions");
+            assertThat(counts.get("total").asInt()).isEqualTo(2);
+            assertThat(counts.get("leaderless").asInt()).isEqualTo(partitions);
+        });
+    }
+
+    @Test
+    void everyRouteHasItsStatusAndContentType() {
+        assertThat(Tables.lines(getClass(), "http-routes.txt")).allSatisfy(line -> {
+            String[] words = line.split(" ", 3);
+            assertThat(route(words[0], words[1])).isEqualTo(line);
+        });
+    }
+
+    @Test
+    void everyJsonFieldHasItsPathAndType() {
+        Awaitility.await()
+                .untilAsserted(() -> assertThat(fields()).containsAll(Tables.lines(getClass(), "http-json.txt")));
+    }
+
+    String route(String method, String path) throws Exception {
+        HttpResponse<String> response = send(method, path);
+        return method + " " + path + " " + response.statusCode() + " "
+                + response.headers().firstValue("Content-Type").orElseThrow();
+    }
+
+    Set<String> fields() throws Exception {
+        Set<String> fields = new TreeSet<>();
+        addFields("/cluster ", json("/cluster"), fields);
+        addFields("/cluster/partition ", json("/cluster/partition?topic=orders&partition=0"), fields);
+        addFields("/cluster/partition ", json("/cluster/partition?topic=orders&partition=1"), fields);
+        return fields;
+    }
+
+    private static void addFields(String path, JsonNode node, Set<String> fields) {
+        if (node.isArray()) {
+            node.forEach(element -> addFields(path + "/*", element, fields));
+        } else if (node.isObject()) {
+            node.properties().forEach(field -> addFields(path + "/" + field.getKey(), field.getValue(), fields));
+        } else {
+            fields.add(path + " " + node.getNodeType().name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    private JsonNode json(String path) throws Exception {
+        return new ObjectMapper().readTree(send("GET", path).body());
+    }
+
+    private HttpResponse<String> send(String method, String path) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(endpoint.url()).resolve(path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .build();
+        return client.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+}

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * Which names a request may use for this server.
  *
- * <p>A page of a foreign site can have its name resolve to this server's address (DNS rebinding). The browser then lets it read what the
- * server answers, but sends that name. Addresses cannot be forged so, and are always allowed. Immutable; any thread.
+ * <p>A page of a foreign site can have its name resolve to this server's address (DNS rebinding). The browser then lets it read the
+ * server's responses, but sends that name. IP addresses cannot be forged this way, and are always allowed. Immutable; any thread.
  */
 record AllowedHosts(Set<String> names) {
     static AllowedHosts of(String configured, Set<String> advertised) {
@@ -23,7 +23,7 @@ record AllowedHosts(Set<String> names) {
     /** @param header the request's Host header; null if it has none */
     boolean allow(String header) {
         if (header == null) {
-            // Only clients that are no browsers leave it out.
+            // Browsers always send the header.
             return true;
         }
         try {

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers each request for a path of the endpoint. Any thread.
+ * Serves the paths of the admin endpoint. Any thread.
  *
- * <p>It only ever reads: other methods than GET and HEAD are refused. Other sites can neither read the answers, as no header allows
+ * <p>It is read-only: methods other than GET and HEAD are rejected. Other sites can neither read the responses, as no header allows
  * it, nor show the page in a frame.
  */
 final class Pages implements HttpHandler {
@@ -60,7 +60,7 @@ final class Pages implements HttpHandler {
         this.hosts = hosts;
     }
 
-    /** Writes the body of an answer. */
+    /** Writes the body of a response. */
     @FunctionalInterface
     private interface Body {
         void writeTo(OutputStream out) throws IOException;
@@ -69,16 +69,16 @@ final class Pages implements HttpHandler {
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            answer(exchange);
+            respond(exchange);
         } catch (IOException e) {
-            LOG.debug("The client of {} is gone", exchange.getRequestURI(), e);
+            LOG.debug("The client disconnected during the request for {}", exchange.getRequestURI(), e);
         } catch (RuntimeException | Error e) {
-            LOG.error("{} failed", exchange.getRequestURI(), e);
+            LOG.error("Failed to serve {}", exchange.getRequestURI(), e);
             throw e;
         }
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         Headers headers = exchange.getResponseHeaders();
         headers.set("Cache-Control", "no-store");
         headers.set("X-Content-Type-Options", "nosniff");
@@ -92,11 +92,11 @@ final class Pages implements HttpHandler {
             reply(
                     exchange,
                     421,
-                    "This server does not go by that name. Use its address, or a name that the broker advertises.");
+                    "Unknown host name. Use the IP address of this server, or a host name that the broker advertises.");
         } else if (!exchange.getRequestMethod().equals("GET")
                 && !exchange.getRequestMethod().equals("HEAD")) {
             headers.set("Allow", "GET, HEAD");
-            reply(exchange, 405, "Only GET and HEAD are served.");
+            reply(exchange, 405, "Only GET and HEAD are supported.");
         } else {
             serve(exchange, exchange.getRequestURI().getPath());
         }
@@ -113,7 +113,7 @@ final class Pages implements HttpHandler {
             case "/healthz" -> reply(exchange, 200, "ok");
             case "/readyz" -> {
                 boolean ready = broker.isServing().getAsBoolean();
-                reply(exchange, ready ? 200 : 503, ready ? "ok" : "the broker starts or stops");
+                reply(exchange, ready ? 200 : 503, ready ? "ok" : "not ready: starting or shutting down");
             }
             case "/cluster", "/cluster/partition" -> cluster(exchange, path);
             default -> file(exchange, path);
@@ -130,7 +130,7 @@ final class Pages implements HttpHandler {
                     body,
                     parameters.getOrDefault("topic", ""),
                     ClusterQuery.number(parameters, "partition", 0, Integer.MAX_VALUE))) {
-                reply(exchange, 404, "There is no such partition.");
+                reply(exchange, 404, "Unknown partition.");
                 return;
             }
         } catch (IllegalArgumentException e) {
@@ -160,7 +160,7 @@ final class Pages implements HttpHandler {
     private static void file(HttpExchange exchange, String path) throws IOException {
         String name = FILES.get(path);
         if (name == null) {
-            reply(exchange, 404, "There are /, /cluster, /metrics, /healthz and /readyz.");
+            reply(exchange, 404, "Not found. The available paths are /, /cluster, /metrics, /healthz and /readyz.");
             return;
         }
         try (InputStream file = Pages.class.getResourceAsStream(name)) {
@@ -169,7 +169,7 @@ final class Pages implements HttpHandler {
         }
     }
 
-    /** Answers with one line of text. */
+    /** Responds with one line of text. */
     private static void reply(HttpExchange exchange, int status, String line) throws IOException {
         send(exchange, status, TEXT, out -> out.write((line + "\n").getBytes(StandardCharsets.UTF_8)));
     }

@@ -1,15 +1,15 @@
-// Shows /cluster, again and again. Whatever comes from the cluster is set as text, never as markup.
+// Polls /cluster and renders it. Data from the cluster is always set as text, never as markup.
 'use strict';
 
 const INTERVAL_MS = 250;
 const TIMEOUT_MS = 2000;
 const PAGE = 50;
-/** Steps that are further apart belong to two stories. */
-const SAME_STORY_MS = 15000;
+/** Steps that are further apart belong to separate failovers. */
+const SAME_FAILOVER_MS = 15000;
 
 const byId = id => document.getElementById(id);
 let offset = 0;
-let lastAnswer = Date.now();
+let lastResponseMs = Date.now();
 
 /** Makes an element. Strings among the children become texts. */
 function make(tag, attributes = {}, ...children) {
@@ -41,10 +41,10 @@ function show(id, data, render) {
   if (focused) [...byId(id).querySelectorAll('[data-key]')].find(each => each.dataset.key === focused)?.focus();
 }
 
-/** A partition's name, which opens its story. */
-function storyLink(topic, partition) {
+/** A partition's name, which opens its history. */
+function historyLink(topic, partition) {
   const name = `${topic}-${partition}`;
-  return make('button', { type: 'button', class: 'link', 'data-key': name, onclick: () => tellStory(topic, partition) }, name);
+  return make('button', { type: 'button', class: 'link', 'data-key': name, onclick: () => showHistory(topic, partition) }, name);
 }
 
 function what(change) {
@@ -56,12 +56,12 @@ function what(change) {
   return parts.join('; ') || 'replicas changed';
 }
 
-async function tellStory(topic, partition) {
-  const answer = await fetch(`/cluster/partition?${new URLSearchParams({ topic, partition })}`);
-  if (!answer.ok) return;
-  const story = await answer.json();
+async function showHistory(topic, partition) {
+  const response = await fetch(`/cluster/partition?${new URLSearchParams({ topic, partition })}`);
+  if (!response.ok) return;
+  const story = await response.json();
   byId('story-title').textContent = `${topic}-${partition}`;
-  byId('story-now').textContent = story.replicas === undefined ? 'It does not exist any more.'
+  byId('story-now').textContent = story.replicas === undefined ? 'This partition no longer exists.'
     : `Leader ${leader(story.leader)}, preferred ${story.preferredLeader}, in sync ${list(story.isr)} of ${list(story.replicas)}, leader epoch ${story.leaderEpoch}.`;
   byId('story-changes').replaceChildren(...story.changes.map(change => row(time(change.at), what(change), change.reason)));
   byId('story').showModal();
@@ -73,7 +73,7 @@ function showVerdict({ controller, partitions, brokers }) {
   const trouble = partitions.leaderless > 0 ? `${count(partitions.leaderless, 'partition')} without a leader.`
     : partitions.underReplicated > 0 ? `${count(partitions.underReplicated, 'partition')} under-replicated.` : '';
   show('verdict', [rules, trouble, partitions.total], () => [rules + ' ', trouble ? make('b', {}, trouble)
-    : partitions.total === 0 ? 'There are no partitions yet.' : 'All partitions are in order.']);
+    : partitions.total === 0 ? 'There are no partitions yet.' : 'All partitions are healthy.']);
   const facts = [`${brokers.length - down.length} of ${count(brokers.length, 'broker')} live`, count(partitions.total, 'partition')];
   if (controller?.since !== undefined) facts.push(`controller epoch ${controller.epoch}, since ${new Date(controller.since).toLocaleString('en-GB')}`);
   show('facts', facts, () => facts.map(fact => make('span', {}, fact)));
@@ -86,16 +86,16 @@ function showBrokers({ brokers, controller }) {
       make('strong', {}, `Broker ${broker.id}`),
       rules ? make('span', { class: 'badge is-controller' }, 'controller') : '',
       broker.live ? '' : make('span', { class: 'badge' }, 'down'),
-      make('div', { class: 'soft' }, broker.address ?? 'address not known'),
+      make('div', { class: 'soft' }, broker.address ?? 'address unknown'),
       make('div', {}, `leads ${broker.leads.toLocaleString('en')}, stores ${broker.stores.toLocaleString('en')}`));
   }));
 }
 
-const CONDITIONS = { 'leaderless': 'no leader', 'under-replicated': 'under-replicated', 'in-sync': 'in order' };
+const CONDITIONS = { 'leaderless': 'no leader', 'under-replicated': 'under-replicated', 'in-sync': 'healthy' };
 
 function showPartitions({ partitions }) {
   show('rows', partitions.rows, rows => rows.map(each => row(
-    storyLink(each.topic, each.partition),
+    historyLink(each.topic, each.partition),
     cell(each.condition === 'in-sync' ? 'in-order' : 'troubled', CONDITIONS[each.condition]),
     each.leader === null || each.leader === each.preferredLeader ? leader(each.leader) : `${each.leader} (preferred ${each.preferredLeader})`,
     list(each.isr),
@@ -108,7 +108,7 @@ function showPartitions({ partitions }) {
   if (partitions.offset >= partitions.matching && offset > 0) offset = 0;
 }
 
-/** The newest disturbance and what followed: its steps, on the clock of the broker that answers; null if there was none. */
+/** The latest failure and the steps that followed, on the clock of the responding broker; null if there was none. */
 function lastFailover({ moments, deaths, at }) {
   const isWorse = index => index > 0 && (moments[index].controller !== moments[index - 1].controller && moments[index - 1].controller !== null
     || moments[index - 1].live.some(id => !moments[index].live.includes(id)));
@@ -119,17 +119,17 @@ function lastFailover({ moments, deaths, at }) {
   const hasLeft = id => moments.some(moment => moment.live.includes(id)) && !moments.at(-1).live.includes(id);
   const newDeath = death && death.at > (moments.at(-1)?.at ?? 0) && !hasLeft(death.node);
   if (first <= 0 && !newDeath) return null;
-  if (!newDeath) for (let index = first - 1; index > 0 && moments[first].at - moments[index].at < SAME_STORY_MS; index--) if (isWorse(index)) first = index;
+  if (!newDeath) for (let index = first - 1; index > 0 && moments[first].at - moments[index].at < SAME_FAILOVER_MS; index--) if (isWorse(index)) first = index;
   const begun = newDeath ? death.at : moments[first].at;
-  const victims = deaths.filter(each => each.at <= begun && begun - each.at < SAME_STORY_MS || each.at > begun);
+  const victims = deaths.filter(each => each.at <= begun && begun - each.at < SAME_FAILOVER_MS || each.at > begun);
   const start = Math.min(begun, ...victims.map(each => each.at));
   const before = newDeath ? moments.at(-1) : moments[first - 1];
   const after = newDeath ? [] : moments.slice(first);
-  const steps = victims.map(each => ({ at: each.at, text: `broker ${each.node} is found dead: ${each.evidence}` }));
+  const steps = victims.map(each => ({ at: each.at, text: `broker ${each.node} is declared dead: ${each.evidence}` }));
   let last = before;
   for (const moment of after) {
     if (moment.controller !== last.controller) steps.push({ at: moment.at, text: `broker ${moment.controller} is the controller` });
-    for (const id of last.live) if (!moment.live.includes(id) && !victims.some(each => each.node === id)) steps.push({ at: moment.at, text: `broker ${id} is gone` });
+    for (const id of last.live) if (!moment.live.includes(id) && !victims.some(each => each.node === id)) steps.push({ at: moment.at, text: `broker ${id} is down` });
     for (const id of moment.live) if (!last.live.includes(id)) steps.push({ at: moment.at, text: `broker ${id} is back` });
     if (moment.leaderless > 0 && last.leaderless === 0) steps.push({ at: moment.at, text: `${count(moment.leaderless, 'partition')} need${moment.leaderless === 1 ? 's' : ''} a new leader` });
     if (moment.leaderless === 0 && (last.leaderless > 0 || last === before)) steps.push({ at: moment.at, text: 'all partitions have a leader' });
@@ -193,7 +193,7 @@ function showReassignments({ reassignments }) {
   show('reassignments', reassignments, all => all.map(each => {
     const whole = each.bytesDone + each.bytesToDo;
     const text = `${each.bytesDone.toLocaleString('en')} of ${whole.toLocaleString('en')} bytes`;
-    return row(storyLink(each.topic, each.partition), list(each.adding),
+    return row(historyLink(each.topic, each.partition), list(each.adding),
       make('div', {}, make('progress', { max: whole || 1, value: each.bytesDone, 'aria-label': text }), text));
   }));
 }
@@ -203,7 +203,7 @@ function showTransactions({ transactions: { at, open, late, latePartitions, rows
     `${count(latePartitions, 'partition')} of this broker with a late transaction`];
   show('open-count', facts, () => facts.map(fact => make('span', {}, fact)));
   byId('late').hidden = late + latePartitions === 0;
-  show('late', byId('late').hidden, hidden => hidden ? [] : ['A transaction is late: consumers with read_committed wait for it. See Transactions below.']);
+  show('late', byId('late').hidden, hidden => hidden ? [] : ['A transaction is late: read_committed consumers are blocked by it. See Transactions below.']);
   byId('open').hidden = rows.length === 0;
   show('transactions', [at, rows], () => rows.map(each => row(each.id, cell('wide', each.state), cell('n wide', each.partitions),
     cell(each.late ? 'n troubled' : 'n', duration(at - each.since) + (each.late ? ', late' : '')), cell('n', duration(each.timeoutMs)))));
@@ -211,37 +211,37 @@ function showTransactions({ transactions: { at, open, late, latePartitions, rows
 
 function showChanges({ changes }) {
   show('changes', changes, all => all.slice(0, 20).map(change =>
-    row(time(change.at), storyLink(change.topic, change.partition), what(change), cell('wide', change.reason))));
+    row(time(change.at), historyLink(change.topic, change.partition), what(change), cell('wide', change.reason))));
 }
 
 function showTerms({ terms }) {
   show('terms', terms, all => all.map(term => row(cell('n', term.epoch), `broker ${term.controller}`, new Date(term.since).toLocaleString('en-GB'),
-    Object.entries(term.stagesMs).map(([stage, ms]) => `${stage} ${ms} ms`).join(', ') || 'known to that broker')));
+    Object.entries(term.stagesMs).map(([stage, ms]) => `${stage} ${ms} ms`).join(', ') || 'see that broker’s page')));
 }
 
-async function look() {
+async function refresh() {
   const wanted = new URLSearchParams({ limit: PAGE, offset, filter: byId('filter').value, troubled: byId('troubled').checked });
-  const answer = await fetch(`/cluster?${wanted}`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-  if (!answer.ok) throw new Error(await answer.text());
-  const cluster = await answer.json();
+  const response = await fetch(`/cluster?${wanted}`, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+  if (!response.ok) throw new Error(await response.text());
+  const cluster = await response.json();
   document.title = `Regent ${cluster.clusterId}`;
   byId('title').textContent = `Cluster ${cluster.clusterId}, seen by broker ${cluster.broker}`;
   for (const part of [showVerdict, showBrokers, showFailover, showReassignments, showPartitions, showTransactions, showChanges, showTerms]) part(cluster);
-  lastAnswer = Date.now();
+  lastResponseMs = Date.now();
 }
 
-async function follow() {
+async function poll() {
   if (!document.hidden) {
     try {
-      await look();
+      await refresh();
       byId('silent').hidden = true;
     } catch (failure) {
-      const text = `This broker has not answered since ${new Date(lastAnswer).toLocaleTimeString('en-GB')}. What stands below may be out of date; another broker’s page shows more.`;
+      const text = `This broker has not responded since ${new Date(lastResponseMs).toLocaleTimeString('en-GB')}. The data below may be out of date; try another broker’s page.`;
       if (byId('silent').hidden) byId('silent').textContent = text;
       byId('silent').hidden = false;
     }
   }
-  setTimeout(follow, INTERVAL_MS);
+  setTimeout(poll, INTERVAL_MS);
 }
 
 const again = () => { offset = 0; };
@@ -249,4 +249,4 @@ byId('filter').addEventListener('input', again);
 byId('troubled').addEventListener('change', again);
 byId('back').addEventListener('click', () => { offset = Math.max(0, offset - PAGE); });
 byId('on').addEventListener('click', () => { offset += PAGE; });
-follow();
+poll();

@@ -112,7 +112,7 @@ class LivePageTest {
 
         cluster.die(2);
 
-        await("#steps", "broker 2 is found dead");
+        await("#steps", "broker 2 is declared dead");
         assertThat(browser.text("#steps")).contains("broker 3 is the controller", "all partitions have a leader");
     }
 
@@ -157,7 +157,7 @@ class LivePageTest {
         browser.complaints();
 
         browser.open(endpoint.url(), 1000, 900);
-        await("#verdict", "All partitions are in order.");
+        await("#verdict", "All partitions are healthy.");
 
         assertThat(browser.requests())
                 .isNotEmpty()

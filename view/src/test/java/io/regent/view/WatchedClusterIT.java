@@ -296,7 +296,7 @@ class WatchedClusterIT {
             Awaitility.await()
                     .atMost(SOON)
                     .until(() -> browser.text("#verdict")
-                            .equals("Broker " + controller + " is the controller. All partitions are in order."));
+                            .equals("Broker " + controller + " is the controller. All partitions are healthy."));
             browser.driver().executeScript(NOTE_NEXT_CONTROLLER, controller);
 
             long killedMs = System.currentTimeMillis();

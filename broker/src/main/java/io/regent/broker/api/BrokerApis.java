@@ -70,7 +70,7 @@ import org.apache.kafka.server.config.ServerLogConfigs;
 /**
  * Creates the request handlers of a broker and registers them with its router.
  *
- * <p>Used once, by the thread that starts the broker; closed after the last request is answered.
+ * <p>Used once, by the thread that starts the broker; closed after the last response is sent.
  */
 public final class BrokerApis implements AutoCloseable {
     /** The ids of this broker and its cluster. */

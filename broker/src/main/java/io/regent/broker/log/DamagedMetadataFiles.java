@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes a leader-epoch-checkpoint or partition.metadata that cannot be parsed, before the log is opened. Kafka's
- * classes would take it for a failed disk, with all other logs there. Both can be restored. Stateless.
+ * classes would treat it as a disk failure, and take all other logs there offline. Both can be restored. Stateless.
  */
 final class DamagedMetadataFiles {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedMetadataFiles.class);
@@ -41,13 +41,13 @@ final class DamagedMetadataFiles {
         if (!file.exists()) {
             return false;
         }
-        // If the disk cannot read the file, that exception is the caller's.
+        // An error in reading the file propagates to the caller.
         byte[] content = Files.readAllBytes(file.toPath());
         try {
             reading.accept(new LogDirFailureChannel(1));
             return false;
         } catch (RuntimeException e) {
-            LOG.error("Removing {}, whose {} bytes cannot be understood", file, content.length, e);
+            LOG.error("Cannot parse {} ({} bytes). Deleting it; the broker rebuilds it", file, content.length, e);
             Files.delete(file.toPath());
             return true;
         }

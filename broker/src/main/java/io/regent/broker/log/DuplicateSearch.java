@@ -14,7 +14,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateEntry;
  * dropped.
  *
  * <p>A producer has up to five requests in flight to each broker. After a change of leaders, the new one may have
- * acknowledged five newer batches while the producer still waits for the old leader's answer to older ones, which the
+ * acknowledged five newer batches while the producer still waits for the old leader's response to older ones, which the
  * new leader has too. Retries of those would be out of order until {@code delivery.timeout.ms} has passed. Called under
  * the partition log's lock.
  */

@@ -38,12 +38,12 @@ final class InterruptedSwaps {
             return;
         }
         removeReplaced(swaps);
-        // Listed anew: reading a swapped segment may have created the index it lacked.
+        // The directory is listed again: reading a swapped segment may have created the index it lacked.
         for (File swap : files()) {
             if (!swap.getName().endsWith(SegmentFiles.SWAP_SUFFIX)) {
                 continue;
             }
-            LOG.info("Finishing the interrupted swap of {}", swap);
+            LOG.info("Completing the interrupted segment swap of {}", swap);
             File target = new File(Utils.replaceSuffix(swap.getPath(), SegmentFiles.SWAP_SUFFIX, ""));
             Utils.atomicMoveWithFallback(swap.toPath(), target.toPath());
         }
@@ -104,7 +104,7 @@ final class InterruptedSwaps {
             Optional<Long> offset = SegmentFiles.baseOffset(file);
             boolean covered = offset.isPresent() && offset.get() >= from && offset.get() < to;
             if (covered && !file.getName().endsWith(SegmentFiles.SWAP_SUFFIX)) {
-                LOG.info("Removing {}, which was replaced before the crash", file);
+                LOG.info("Deleting {}, which was replaced before the last shutdown", file);
                 Files.deleteIfExists(file.toPath());
             }
         }

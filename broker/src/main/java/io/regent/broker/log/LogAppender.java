@@ -127,9 +127,12 @@ final class LogAppender {
                         "The records for " + store.topicPartition() + " cannot be read: " + e.getMessage(), e);
             }
             Throwable cause = UnreadableRecords.rootCause(e);
-            LOG.error("This broker cannot check records for {}: {}", store.topicPartition(), cause.toString());
-            LOG.debug("Where it failed", e);
-            throw new UnknownServerException("The records cannot be checked: " + cause, e);
+            LOG.error(
+                    "Cannot validate records for {} because of an error in this broker: {}. The producer gets UNKNOWN_SERVER_ERROR",
+                    store.topicPartition(),
+                    cause.toString());
+            LOG.debug("Stack trace of the failed validation", e);
+            throw new UnknownServerException("The broker failed to validate the records: " + cause, e);
         }
     }
 
@@ -157,7 +160,7 @@ final class LogAppender {
         if (first < store.endOffset()) {
             throw new UnexpectedAppendOffsetException(
                     "Records " + first + " to " + info.lastOffset() + " of " + store.topicPartition()
-                            + " begin below the log end " + store.endOffset(),
+                            + " begin below the log end offset " + store.endOffset(),
                     first,
                     info.lastOffset());
         }
@@ -206,19 +209,19 @@ final class LogAppender {
             segment.append(lastOffset, records);
             applyProducers(outcome, segment, lastOffset);
         } catch (RuntimeException e) {
-            takeBack(e);
+            rollBack(e);
             throw e;
         } catch (Error e) {
-            throw new IOException("An append to " + segment + " ended half-way", e);
+            throw new IOException("An append to " + segment + " failed after a partial write", e);
         }
     }
 
-    private void takeBack(RuntimeException failure) throws IOException {
+    private void rollBack(RuntimeException failure) throws IOException {
         try {
-            maintenance.cutBeyondEnd();
+            maintenance.truncateBeyondEnd();
         } catch (IOException | RuntimeException | Error e) {
             e.addSuppressed(failure);
-            throw new IOException("An append to " + store.topicPartition() + " failed and cannot be taken back", e);
+            throw new IOException("An append to " + store.topicPartition() + " failed and cannot be rolled back", e);
         }
     }
 

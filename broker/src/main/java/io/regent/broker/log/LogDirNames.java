@@ -29,12 +29,12 @@ public final class LogDirNames {
         return topicPartition.topic() + "-" + topicPartition.partition();
     }
 
-    /** A new name for a log that waits for its deletion; a long topic name is cut so that the name stays legal. */
+    /** A new name for a log that waits for its deletion; a long topic name is shortened so that the name stays legal. */
     public static String forDeletion(TopicPartition topicPartition) {
         return outOfUse(topicPartition, DELETE_SUFFIX);
     }
 
-    /** A new name for a log that is kept though no partition uses it, cut likewise. */
+    /** A new name for a log that is kept though no partition uses it, shortened likewise. */
     static String forStray(TopicPartition topicPartition) {
         return outOfUse(topicPartition, STRAY_SUFFIX);
     }
@@ -48,13 +48,14 @@ public final class LogDirNames {
     /**
      * A new name for a copy that will replace its log.
      *
-     * @throws InvalidTopicException when it would be too long: it may not be cut, since a restart reads it back
+     * @throws InvalidTopicException when it would be too long: it cannot be shortened, since a restart reads it back
      */
     public static String forFuture(TopicPartition topicPartition) {
         String name = topicPartition.topic() + tail(topicPartition, FUTURE_SUFFIX);
         if (name.length() > MAX_NAME_LENGTH) {
-            throw new InvalidTopicException("The log of " + topicPartition
-                    + " cannot be moved between log directories: its topic's name is too long to name the copy");
+            throw new InvalidTopicException(
+                    "The log of " + topicPartition
+                            + " cannot be moved between log directories: the topic name is too long for the directory of a future replica");
         }
         return name;
     }
@@ -106,7 +107,7 @@ public final class LogDirNames {
     }
 
     private static KafkaException foreign(File dir) {
-        return new KafkaException("Directory " + dir.getAbsolutePath() + " is no partition log: its name is neither"
+        return new KafkaException("Directory " + dir.getAbsolutePath() + " is not a partition log: its name is neither"
                 + " topic-partition nor topic-partition.id-delete. A log directory may hold only partition logs;"
                 + " move anything else out of " + dir.getParent() + ".");
     }

@@ -48,7 +48,7 @@ public record LogEnvironment(
     public <T> T onDisk(String logDir, Supplier<String> what, DiskWork<T> work) {
         if (failures.hasOfflineLogDir(logDir)) {
             throw new KafkaStorageException(
-                    "Log directory " + logDir + " is offline since an earlier disk error; refused: " + what.get());
+                    "Log directory " + logDir + " is offline after an earlier disk error; failed while " + what.get());
         }
         // An interrupt would close the file that this thread uses, for all threads. So it is deferred.
         boolean interrupted = Thread.interrupted();

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * above the recovery point after an unclean shutdown.
  */
 public final class LogLoader {
-    /** A segment is split at most this often before the load is given up: one split repairs one segment. */
+    /** A segment is split at most this often before loading fails: one split repairs one segment. */
     private static final int MAX_SPLITS = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -49,15 +49,15 @@ public final class LogLoader {
     private final ProducerStateManager producers;
     private final LogEpochs epochs;
 
-    /** Bytes that recovery cut off from segments, by base offset; each segment is recovered once. */
-    private final Map<Long, Integer> bytesCut = new HashMap<>();
+    /** Bytes that recovery truncated from segments, by base offset; each segment is recovered once. */
+    private final Map<Long, Integer> truncatedBytes = new HashMap<>();
 
-    /** Producer state that goes from one recovered segment to the next; making it anew would list the directory each time. */
+    /** Producer state that goes from one recovered segment to the next; recreating it would list the directory each time. */
     private Optional<ProducerStateManager> recoveredProducers = Optional.empty();
 
     private boolean truncated;
 
-    /** @param truncated whether a segment had to be cut or discarded */
+    /** @param truncated whether a segment had to be truncated or discarded */
     public record Opened(PartitionLog log, boolean truncated) {}
 
     /**
@@ -192,7 +192,7 @@ public final class LogLoader {
 
     private void removeIfOrphan(File index) throws IOException {
         if (!LogFileUtils.logFile(dir, LogFileUtils.offsetFromFile(index)).exists()) {
-            LOG.warn("Removing index file {}, whose log file is gone", index);
+            LOG.warn("Deleting index file {}, which has no log file", index);
             Files.deleteIfExists(index.toPath());
         }
     }
@@ -217,7 +217,7 @@ public final class LogLoader {
         segments.add(segment);
     }
 
-    /** Rebuilds a segment's indexes and cuts it at the first damaged batch. @return bytes cut off */
+    /** Rebuilds a segment's indexes and truncates it at the first corrupt batch. @return bytes truncated */
     private int recover(LogSegment segment) throws IOException {
         if (recoveredProducers.isEmpty()) {
             recoveredProducers = Optional.of(newProducers());
@@ -225,15 +225,15 @@ public final class LogLoader {
         ProducerStateManager scratch = recoveredProducers.get();
         new ProducerStateLoader(segments, environment.time())
                 .rebuild(scratch, origin.logStartOffset(), segment.baseOffset(), false);
-        int cut = segment.recover(scratch, Optional.of(epochs));
+        int bytes = segment.recover(scratch, Optional.of(epochs));
         // Lets it forget the transactions that have ended.
         scratch.onHighWatermarkUpdated(Long.MAX_VALUE);
         // So that nothing needs to read this segment again. Not flushed: an incomplete snapshot is detected by its
         // checksum.
         Optional<File> unused = scratch.takeSnapshot(false);
-        bytesCut.merge(segment.baseOffset(), cut, Math::max);
-        truncated |= cut > 0;
-        return cut;
+        truncatedBytes.merge(segment.baseOffset(), bytes, Math::max);
+        truncated |= bytes > 0;
+        return bytes;
     }
 
     private void recoverUnflushed() throws IOException {
@@ -241,13 +241,13 @@ public final class LogLoader {
         Iterator<LogSegment> rest = unflushed.iterator();
         while (rest.hasNext()) {
             LogSegment segment = rest.next();
-            int cut = recoverOrEmpty(segment);
-            if (cut > 0) {
+            int bytes = recoverOrEmpty(segment);
+            if (bytes > 0) {
                 LOG.warn(
-                        "Segment {} of {} was damaged: cut {} bytes, the log ends at {} now",
+                        "Segment {} of {} is corrupt. Truncated {} bytes; the log end offset is now {}",
                         segment.baseOffset(),
                         topicPartition,
-                        cut,
+                        bytes,
                         segment.readNextOffset());
                 List<LogSegment> beyond = new ArrayList<>();
                 rest.forEachRemaining(beyond::add);
@@ -257,14 +257,18 @@ public final class LogLoader {
     }
 
     private int recoverOrEmpty(LogSegment segment) throws IOException {
-        Integer cut = bytesCut.get(segment.baseOffset());
-        if (cut != null) {
-            return cut;
+        Integer bytes = truncatedBytes.get(segment.baseOffset());
+        if (bytes != null) {
+            return bytes;
         }
         try {
             return recover(segment);
         } catch (InvalidOffsetException e) {
-            LOG.warn("Segment {} of {} holds an impossible offset and is emptied", segment, topicPartition, e);
+            LOG.warn(
+                    "Segment {} of {} contains an invalid offset; truncating the whole segment",
+                    segment,
+                    topicPartition,
+                    e);
             return segment.truncateTo(segment.baseOffset());
         }
     }
@@ -279,7 +283,7 @@ public final class LogLoader {
             return OptionalLong.of(end);
         }
         LOG.warn(
-                "The log of {} ends at {}, below its start {}: discarding its segments",
+                "The log of {} ends at offset {}, below its log start offset {}; deleting all its segments",
                 topicPartition,
                 end,
                 origin.logStartOffset());

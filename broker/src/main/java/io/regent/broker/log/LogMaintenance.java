@@ -67,10 +67,10 @@ public final class LogMaintenance {
      * meanwhile, the recovery point stays: it must not pass records that were appended since.
      */
     void flush(long offset) {
-        int cuts;
+        int truncations;
         long upTo;
         synchronized (lock) {
-            cuts = store.truncations();
+            truncations = store.truncations();
             // The log may have been truncated since the flush was scheduled.
             upTo = Math.min(offset, store.endOffset());
         }
@@ -80,7 +80,7 @@ public final class LogMaintenance {
         store.onDisk("flushing", () -> store.flush(upTo));
         epochs.flushPending();
         synchronized (lock) {
-            if (store.truncations() == cuts) {
+            if (store.truncations() == truncations) {
                 store.markFlushed(upTo);
             }
         }
@@ -90,10 +90,10 @@ public final class LogMaintenance {
      * Removes what a failed append has left beyond the log end, so that no other record gets the same offsets, and
      * restores producer state.
      */
-    void cutBeyondEnd() throws IOException {
+    void truncateBeyondEnd() throws IOException {
         synchronized (lock) {
             long end = store.endOffset();
-            store.cutBeyondEnd();
+            store.truncateBeyondEnd();
             // Producer state that seems to be at the log end already would not be loaded again.
             producers.updateMapEndOffset(end + 1);
             producerLoader.rebuild(producers, watermarks.logStartOffset(), end, false);
@@ -104,15 +104,15 @@ public final class LogMaintenance {
     boolean raiseLogStart(long offset, LogStartOffsetIncrementReason reason) {
         synchronized (lock) {
             if (offset > watermarks.highWatermark()) {
-                throw new OffsetOutOfRangeException("Log start of " + store.topicPartition() + " cannot move to "
-                        + offset + ", beyond the high watermark " + watermarks.highWatermark());
+                throw new OffsetOutOfRangeException("The log start offset of " + store.topicPartition()
+                        + " cannot move to " + offset + ", beyond the high watermark " + watermarks.highWatermark());
             }
             store.requireOpen();
             if (offset <= watermarks.logStartOffset()) {
                 return false;
             }
             watermarks.raiseLogStart(offset);
-            LOG.info("Log start of {} moves to {}: {}", store.topicPartition(), offset, reason);
+            LOG.info("Advancing the log start offset of {} to {}: {}", store.topicPartition(), offset, reason);
             epochs.truncateFromStartAsyncFlush(offset);
             producers.onLogStartOffsetIncremented(offset);
             watermarks.refreshFirstUnstable();
@@ -136,9 +136,9 @@ public final class LogMaintenance {
                     .higherSegment(toDelete.getLast().baseOffset())
                     .orElseThrow()
                     .baseOffset();
-            // Before the files go: nobody may look up an offset in them any more.
+            // This comes before the files are deleted, so that nobody looks up an offset in them.
             raiseLogStart(newStart, LogStartOffsetIncrementReason.SegmentDeletion);
-            LOG.info("Retention {} removes {} segments of {}", retention, toDelete.size(), store.topicPartition());
+            LOG.info("Retention rule {} deletes {} segments of {}", retention, toDelete.size(), store.topicPartition());
             store.remove(toDelete);
             deleteSnapshots(toDelete);
             return toDelete.size();
@@ -146,7 +146,7 @@ public final class LogMaintenance {
     }
 
     /** What a truncation did. */
-    public enum Cut {
+    public enum Truncated {
         NOTHING,
         /** Records that were not known to be on disk. */
         UNFLUSHED,
@@ -154,7 +154,7 @@ public final class LogMaintenance {
         FLUSHED
     }
 
-    Cut truncateTo(long offset) throws IOException {
+    Truncated truncateTo(long offset) throws IOException {
         if (offset < 0) {
             throw new IllegalArgumentException("Cannot truncate " + store.topicPartition() + " to offset " + offset);
         }
@@ -163,12 +163,12 @@ public final class LogMaintenance {
             if (offset >= store.endOffset()) {
                 // A leader that appended nothing in its epoch may have left an epoch that begins at the end.
                 epochs.truncateFromEndAsyncFlush(store.endOffset());
-                return Cut.NOTHING;
+                return Truncated.NOTHING;
             }
             LOG.info("Truncating {} from {} to {}", store.topicPartition(), store.endOffset(), offset);
             if (store.segments().firstSegmentBaseOffset().orElse(0L) > offset) {
                 truncateFullyAndStartAt(offset, OptionalLong.empty());
-                return Cut.FLUSHED;
+                return Truncated.FLUSHED;
             }
             boolean flushed = offset < store.recoveryPoint();
             deleteSnapshots(store.truncateTo(offset));
@@ -177,13 +177,13 @@ public final class LogMaintenance {
             producerLoader.rebuild(producers, watermarks.logStartOffset(), offset, false);
             watermarks.limitToEnd();
             watermarks.refreshFirstUnstable();
-            return flushed ? Cut.FLUSHED : Cut.UNFLUSHED;
+            return flushed ? Truncated.FLUSHED : Truncated.UNFLUSHED;
         }
     }
 
     void truncateFullyAndStartAt(long offset, OptionalLong logStartOffset) throws IOException {
         synchronized (lock) {
-            LOG.info("Emptying {}, which starts at {} now", store.topicPartition(), offset);
+            LOG.info("Truncating {} fully; it now starts at offset {}", store.topicPartition(), offset);
             store.truncateFullyAndStartAt(offset);
             epochs.clearAndFlush();
             // Recovery would keep the former epochs that begin below the recovery point.
@@ -239,7 +239,7 @@ public final class LogMaintenance {
         synchronized (lock) {
             store.requireOpen();
             epochs.abandon();
-            // A log that is kept aside is never closed in order, and a preallocated file would keep its zeros.
+            // A stray log is never closed cleanly, and a preallocated file would keep its zeros.
             store.active().log().trim();
             store.renameDir(name);
             producers.updateParentDir(store.dir());

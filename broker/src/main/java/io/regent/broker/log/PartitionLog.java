@@ -135,7 +135,7 @@ public final class PartitionLog {
      * @return the offsets; those of the earlier append when an idempotent producer repeats itself
      * @throws org.apache.kafka.common.errors.ApiException or
      *     {@link org.apache.kafka.storage.internals.log.RecordValidationException} when the records are refused; see
-     *     {@link AppendFailure} for the error to answer. Nothing was appended then.
+     *     {@link AppendFailure} for the error to return. Nothing was appended then.
      */
     public LogAppendInfo appendAsLeader(
             MemoryRecords records, int leaderEpoch, AppendOrigin origin, VerificationGuard guard) {
@@ -279,7 +279,7 @@ public final class PartitionLog {
      * @return empty when no record is that new
      */
     public Optional<TimestampAndOffset> fetchOffsetByTimestamp(long timestamp) {
-        return store.onDisk("searching a timestamp", () -> timestampSearch.find(timestamp));
+        return store.onDisk("searching by timestamp", () -> timestampSearch.find(timestamp));
     }
 
     /** ListOffsets v0: up to {@code maxOffsets} segment starts not newer than a timestamp, newest first. */
@@ -301,7 +301,7 @@ public final class PartitionLog {
      * Removes segments that retention.ms, retention.bytes or the log start retire, never one at or above the high
      * watermark.
      *
-     * @return how many segments went
+     * @return how many segments were deleted
      */
     public int deleteOldSegments() {
         return store.onDisk("applying retention", () -> {
@@ -323,8 +323,8 @@ public final class PartitionLog {
         maintenance.flush(logEndOffset());
     }
 
-    /** Cuts the log so that it ends at {@code offset}. */
-    public LogMaintenance.Cut truncateTo(long offset) {
+    /** Truncates the log so that it ends at {@code offset}. */
+    public LogMaintenance.Truncated truncateTo(long offset) {
         return store.onDisk("truncating", () -> maintenance.truncateTo(offset));
     }
 
@@ -343,7 +343,7 @@ public final class PartitionLog {
         store.markClosed();
     }
 
-    /** Lets go of the files without writing, as after a disk error. */
+    /** Closes the files without writing, as after a disk error. */
     public void closeHandlers() {
         store.closeHandlers();
     }
@@ -362,7 +362,7 @@ public final class PartitionLog {
         metadataFile = metadataFile();
     }
 
-    /** Not through {@link SegmentStore#onDisk}, which takes no error during a rename for a failure of the disk. */
+    /** Not through {@link SegmentStore#onDisk}, which does not treat an error during a rename as a disk failure. */
     private void rename(LogEnvironment.DiskTask task) {
         store.environment().onDisk(logDir(), () -> "renaming " + dir(), task);
     }

@@ -50,7 +50,7 @@ final class ProducerSnapshots {
 
     private void delete(long offset) throws IOException {
         if (segments.contains(offset)) {
-            // A segment was rolled there, and its snapshot goes when it goes.
+            // A segment was rolled there, and the snapshot is deleted with that segment.
             return;
         }
         Optional<SnapshotFile> snapshot = producers.removeAndMarkSnapshotForDeletion(offset);

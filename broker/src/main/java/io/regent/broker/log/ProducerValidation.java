@@ -42,10 +42,10 @@ final class ProducerValidation {
 
     /**
      * Checks every batch that has a producer id. An unknown producer may begin with any sequence number: its state may
-     * have expired, or the topic may have been deleted and created again, and some clients fail for good when they are
+     * have expired, or the topic may have been deleted and created again, and some clients fail permanently when they are
      * refused then.
      *
-     * @param first where the first batch will lie
+     * @param first the position of the first batch
      * @throws org.apache.kafka.common.errors.OutOfOrderSequenceException on a sequence gap
      * @throws org.apache.kafka.common.errors.InvalidProducerEpochException on an older producer epoch
      * @throws InvalidTxnStateException on a transactional record that no transaction is known to hold
@@ -95,7 +95,7 @@ final class ProducerValidation {
             return;
         }
         if (hasOlderEpoch(batch)) {
-            // Refused as such by the next check. Clients treat an invalid state as fatal, a late producer need not be.
+            // The next check rejects an old epoch with its own error. INVALID_TXN_STATE would be fatal to the client.
             return;
         }
         if (!producers.producerStateManagerConfig().transactionVerificationEnabled()) {
@@ -104,7 +104,7 @@ final class ProducerValidation {
         VerificationStateEntry begun = producers.verificationStateEntry(batch.producerId());
         if (begun == null || !begun.verificationGuard().verify(guard)) {
             throw new InvalidTxnStateException("A transactional record of producer " + batch.producerId()
-                    + " belongs to no transaction that its coordinator has confirmed");
+                    + " is not part of a transaction that the coordinator has verified");
         }
         if (origin != AppendOrigin.CLIENT || batch.baseSequence() <= begun.lowestSequence()) {
             return;
@@ -114,11 +114,11 @@ final class ProducerValidation {
             // numbers would wait for it too.
             producers.clearVerificationStateEntry(batch.producerId());
         } else {
-            // Of all errors that make a client repeat a batch, this one has no other effect. Some clients abort the
-            // transaction when they are told of a gap.
+            // All clients retry NOT_ENOUGH_REPLICAS, and it has no side effects. Some clients abort the
+            // transaction after a sequence error.
             throw new NotEnoughReplicasException("Sequence number " + batch.baseSequence() + " of producer "
-                    + batch.producerId() + " comes before " + begun.lowestSequence()
-                    + ", which was refused for a moment");
+                    + batch.producerId() + " arrived before " + begun.lowestSequence()
+                    + ", which was rejected with a retriable error");
         }
     }
 

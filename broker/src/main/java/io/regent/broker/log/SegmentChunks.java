@@ -35,7 +35,7 @@ public final class SegmentChunks {
     public MemoryRecords read(FileRecords file, int position) throws IOException {
         MemoryRecords records = readWhole(file, position);
         if (records.validBytes() == 0) {
-            throw new CorruptRecordException("No whole batch at position " + position + " of " + file.file()
+            throw new CorruptRecordException("Incomplete batch at position " + position + " of " + file.file()
                     + ": its length is " + records.firstBatchSize() + " bytes, and "
                     + (file.sizeInBytes() - position) + " are left");
         }

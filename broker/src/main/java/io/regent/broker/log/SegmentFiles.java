@@ -152,7 +152,7 @@ public final class SegmentFiles {
 
     /** Splits a segment whose offsets do not fit 32 bits relative to its base (KAFKA-6264). */
     Replaced split(LogSegment overflowed, File dir, LogConfig config) throws IOException {
-        LOG.info("Splitting segment {} whose offsets overflow its index", overflowed);
+        LOG.info("Splitting segment {} because its offsets overflow its index", overflowed);
         List<LogSegment> parts = new ArrayList<>();
         try {
             int position = 0;

@@ -145,13 +145,15 @@ public final class SegmentStore {
                 return work.run();
             } catch (ClosedChannelException e) {
                 if (closed || hasAllFilesOpen()) {
-                    throw new KafkaStorageException("A file of " + topicPartition + " was removed meanwhile", e);
+                    throw new KafkaStorageException(
+                            "A file of " + topicPartition + " was deleted during the operation", e);
                 }
                 throw e;
             } catch (IOException e) {
                 // An index is opened by its path when it is first used, and readers take no lock.
                 if (renaming || !dir.equals(dirBefore)) {
-                    throw new KafkaStorageException("The log of " + topicPartition + " was renamed meanwhile", e);
+                    throw new KafkaStorageException(
+                            "The log of " + topicPartition + " was renamed during the operation", e);
                 }
                 throw e;
             }
@@ -188,7 +190,7 @@ public final class SegmentStore {
     }
 
     /** Removes what was written to the active segment after the last {@link #appended}, also an incomplete batch. */
-    void cutBeyondEnd() throws IOException {
+    void truncateBeyondEnd() throws IOException {
         LogSegment active = active();
         active.truncateTo(endOffset());
         if (active.size() > end.relativePositionInSegment) {
@@ -232,7 +234,7 @@ public final class SegmentStore {
         }
         if (newOffset <= active.baseOffset()) {
             throw new KafkaException("Cannot roll a segment of " + topicPartition + " at offset " + newOffset
-                    + ", not beyond the active segment " + active);
+                    + ", which is not beyond the active segment " + active);
         }
         removeLeftovers(newOffset);
         active.onBecomeInactiveSegment();
@@ -250,7 +252,7 @@ public final class SegmentStore {
                 LogFileUtils.timeIndexFile(dir, baseOffset),
                 LogFileUtils.transactionIndexFile(dir, baseOffset))) {
             if (Files.deleteIfExists(file.toPath())) {
-                LOG.warn("Removed {}, which lay where a new segment begins", file);
+                LOG.warn("Deleted leftover file {}, which had the name of a new segment", file);
             }
         }
     }
@@ -285,7 +287,7 @@ public final class SegmentStore {
         List<LogSegment> gone = List.copyOf(segments.filter(segment -> segment.baseOffset() > targetOffset));
         remove(gone);
         active().truncateTo(targetOffset);
-        cut(targetOffset);
+        recordTruncation(targetOffset);
         return gone;
     }
 
@@ -295,12 +297,12 @@ public final class SegmentStore {
         List<LogSegment> gone = List.copyOf(segments.values());
         remove(gone.subList(0, gone.size() - 1));
         replaceWithEmpty(newOffset, gone.getLast());
-        cut(newOffset);
+        recordTruncation(newOffset);
         return gone;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Written under the partition log's lock only.
-    private void cut(long endOffset) {
+    private void recordTruncation(long endOffset) {
         truncations++;
         recentAppends = RecentAppends.NONE;
         moveEnd(endOffset);
@@ -370,7 +372,7 @@ public final class SegmentStore {
         closed = true;
     }
 
-    /** Lets go of the files without flushing, as after a disk error. */
+    /** Closes the files without flushing, as after a disk error. */
     void closeHandlers() {
         closed = true;
         segments.closeHandlers();

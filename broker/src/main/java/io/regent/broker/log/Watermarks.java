@@ -124,7 +124,7 @@ final class Watermarks {
     Optional<LogOffsetMetadata> maybeIncrement(LogOffsetMetadata wanted) {
         if (wanted.messageOffset > store.endOffset()) {
             throw new IllegalArgumentException("High watermark " + wanted + " of " + store.topicPartition()
-                    + " would pass the log end " + store.end());
+                    + " would exceed the log end offset " + store.end());
         }
         synchronized (lock) {
             LogOffsetMetadata old = highWatermarkMetadata();
@@ -151,7 +151,7 @@ final class Watermarks {
         synchronized (lock) {
             if (next.messageOffset < highWatermark.messageOffset) {
                 LOG.warn(
-                        "High watermark of {} goes back from {} to {}",
+                        "The high watermark of {} decreased from {} to {}",
                         store.topicPartition(),
                         highWatermark.messageOffset,
                         next.messageOffset);

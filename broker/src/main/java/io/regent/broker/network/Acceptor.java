@@ -35,14 +35,14 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     private final ConnectionQuotas quotas;
     private final TrafficLimits limits;
     private final Consumer<SocketChannel> open;
-    /** At most what Netty accepts in one go. The first one waits for its time or for a place. */
+    /** At most what Netty accepts in one go. The first one waits for the rate limit or for a free slot. */
     private final Deque<SocketChannel> waiting = new ArrayDeque<>();
     /** Connections over the rate of their address, until they are closed. */
     private final Set<SocketChannel> held = new HashSet<>();
 
     private ChannelHandlerContext context;
 
-    /** @param open takes an admitted connection, and releases its place in {@code quotas} when it ends */
+    /** @param open takes an admitted connection, and releases its slot in {@code quotas} when it ends */
     Acceptor(
             ListenerName listener,
             Supplier<NetworkSettings> settings,
@@ -84,7 +84,8 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     /** If it were closed at once, the client would only reconnect sooner. */
     private void hold(SocketChannel channel, int holdMs) {
-        LOG.debug("Connections from {} come too fast: closing this one in {} ms", channel.remoteAddress(), holdMs);
+        LOG.debug(
+                "{} exceeds its connection rate; closing the new connection in {} ms", channel.remoteAddress(), holdMs);
         held.add(channel);
         after(holdMs, () -> {
             if (held.remove(channel)) {
@@ -138,7 +139,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
             }
             case WAITING ->
                 LOG.info(
-                        "A connection from {} to listener {} waits: max.connections is reached",
+                        "Delaying a connection from {} on listener {}: max.connections is reached",
                         peer,
                         listener.value());
         }

@@ -44,7 +44,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     /** A read costs the same for one byte as for thousands, so the kernel collects those of a trickling frame this long. */
     private static final int TRICKLE_PAUSE_MS = 250;
 
-    /** A client whose unfinished request is dropped would send it again at once. A third of clients' request timeout. */
+    /** Without this delay, a client would resend a dropped request at once. It is a third of the clients' request timeout. */
     private static final int HOLD_DROPPED_MS = 10_000;
 
     private final long openedNs = System.nanoTime();
@@ -201,7 +201,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         idleTimeout.resetReadTimeout();
     }
 
-    /** An unfinished frame is taken to have the client id of the one before it. */
+    /** An unfinished frame is assumed to have the client id of the previous one. */
     private void classify(ApiKeys key, int frameBytes) {
         traffic = TrafficClass.of(
                 key, TrafficClass.isFromBroker(decoder.isPrivileged(), key, clientId), frameBytes, sentAhead);
@@ -217,8 +217,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     /** Reports the memory that is held only because the peer has not sent the rest of a request, or not read a response. */
     private void countTransfer() {
         long bytes = assembler.bufferedBytes();
-        if (exchanges.answeredHead() != null) {
-            bytes += exchanges.answeredBytes();
+        if (exchanges.completedHead() != null) {
+            bytes += exchanges.completedBytes();
         }
         if (bytes < SlowTransfers.COUNTED_FROM_BYTES || closing) {
             transferEnded();
@@ -328,8 +328,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     /** On the event loop only. */
-    void answered(Exchange exchange) {
-        exchange.markAnswered();
+    void completed(Exchange exchange) {
+        exchange.markCompleted();
         if (!closing) {
             writeResponses();
             dispatchNext();
@@ -345,7 +345,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         List<Exchange> completed = new ArrayList<>(1);
         boolean wasFull = !exchanges.acceptsNext();
         try {
-            Exchange head = exchanges.answeredHead();
+            Exchange head = exchanges.completedHead();
             while (head != null && context.channel().isWritable()) {
                 if (head.disconnectReason() != null) {
                     LOG.info("Closing connection {}: {}", decoder.connectionId(), head.disconnectReason());
@@ -363,13 +363,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                 completed.add(head);
                 exchanges.removeHead();
                 transferEnded();
-                head = exchanges.answeredHead();
+                head = exchanges.completedHead();
             }
             if (wrote) {
                 context.flush();
             }
         } catch (Throwable e) {
-            // Catches Errors too: otherwise the connection would hang for ever.
+            // Catches Errors too: otherwise the connection would hang forever.
             LOG.warn("Closing connection {}: its response cannot be sent", decoder.connectionId(), e);
             closeAfterFlush();
             return;
@@ -377,7 +377,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             // After the flush: the peer need not wait for the histograms.
             completed.forEach(metrics::sent);
         }
-        queuedResponses = exchanges.answered();
+        queuedResponses = exchanges.completed();
         countTransfer();
         if (wasFull && exchanges.acceptsNext()) {
             decodeUnread();
@@ -467,7 +467,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         laterOnEventLoop(() -> {
             if (!closing) {
                 LOG.warn("Closing connection {}: {}", decoder.connectionId(), reason);
-                // Only closing frees what waits to be sent.
+                // Only closing the channel frees the queued responses.
                 int holdMs = exchanges.isEmpty() && !isOfBroker() ? HOLD_DROPPED_MS : 0;
                 releaseBuffers();
                 context.channel().config().setAutoRead(false);
@@ -526,7 +526,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
     }
 
-    /** Closes the connection after an unexpected error: its client reconnects instead of waiting for ever. */
+    /** Closes the connection after an unexpected error: its client reconnects instead of waiting forever. */
     private void run(Runnable task) {
         try {
             task.run();
@@ -541,7 +541,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             context.executor().execute(() -> run(task));
             return true;
         } catch (RejectedExecutionException serverClosed) {
-            LOG.debug("Dropped a task of connection {}: its thread has ended", decoder.connectionId());
+            LOG.debug("Dropped a task of connection {}: its network thread has stopped", decoder.connectionId());
             return false;
         }
     }

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request of a connection with its state: dispatched, returned by the handler, answered.
+ * One request of a connection with its state: dispatched, returned by the handler, completed.
  *
  * <p>The state is confined to the connection's event loop, except for the handling times. Responses may come from any
  * thread and are passed to the event loop.
@@ -40,16 +40,16 @@ final class Exchange implements Request.Responder {
     private volatile long firstHandlingNs;
     private volatile long repliedNs;
     private volatile int throttledMs;
-    private volatile Rest rest;
+    private volatile Continuation continuation;
     private long sendingStartedNs;
     private boolean dispatched;
     private boolean handlerReturned;
-    private boolean answered;
+    private boolean completed;
     private EncodedResponse response;
     private String disconnectReason;
 
-    /** What is left of the handling, and what it waits for. */
-    record Rest(CompletableFuture<?> awaited, Runnable work) {}
+    /** The remaining work of a handler, and the future that it waits for. */
+    record Continuation(CompletableFuture<?> awaited, Runnable work) {}
 
     /** @param body what follows the header in the frame */
     Exchange(
@@ -90,47 +90,47 @@ final class Exchange implements Request.Responder {
      * The response to a throttled client carries the throttle time, and its connection is not read meanwhile (KIP-219).
      */
     @Override
-    public void reply(Request answeredRequest, AbstractResponse answer) {
+    public void reply(Request completedRequest, AbstractResponse responseBody) {
         repliedNs = System.nanoTime();
         int throttleMs = throttleMs();
         EncodedResponse encoded;
         try {
             if (throttleMs > 0) {
-                answer.maybeSetThrottleTimeMs(throttleMs);
+                responseBody.maybeSetThrottleTimeMs(throttleMs);
             }
-            encoded = EncodedResponse.of(context, answer);
+            encoded = EncodedResponse.of(context, responseBody);
         } catch (Throwable e) {
-            // Catches Errors too: otherwise the connection would hang for ever.
-            LOG.warn("The response to {} cannot be encoded", request, e);
+            // Catches Errors too: otherwise the connection would hang forever.
+            LOG.warn("Cannot encode the response to {}; closing the connection", request, e);
             disconnect("its response cannot be sent");
             return;
         }
         connection.onEventLoop(() -> {
             response = encoded;
             connection.throttle(throttleMs);
-            connection.answered(this);
+            connection.completed(this);
         });
     }
 
     @Override
-    public void replyNothing(Request answeredRequest) {
+    public void replyNothing(Request completedRequest) {
         repliedNs = System.nanoTime();
         int throttleMs = throttleMs();
         connection.onEventLoop(() -> {
             connection.throttle(throttleMs);
-            connection.answered(this);
+            connection.completed(this);
         });
     }
 
     @Override
     public void continueWhen(Request waiting, CompletableFuture<?> awaited, Runnable work) {
-        rest = new Rest(awaited, work);
+        continuation = new Continuation(awaited, work);
     }
 
-    /** The rest of the handling, if the handler has left one; it is given once. */
-    Optional<Rest> takeRest() {
-        Optional<Rest> left = Optional.ofNullable(rest);
-        rest = null;
+    /** Removes and returns the continuation, if the handler has left one. */
+    Optional<Continuation> takeContinuation() {
+        Optional<Continuation> left = Optional.ofNullable(continuation);
+        continuation = null;
         return left;
     }
 
@@ -153,7 +153,7 @@ final class Exchange implements Request.Responder {
                     limits().throttleMs(new TrafficLimits.ServedRequest(request, frameBytes, handledNanos)));
             return throttledMs;
         } catch (RuntimeException e) {
-            LOG.error("The quotas of {} cannot be checked", request, e);
+            LOG.error("Cannot check the quotas of {}; responding without throttling", request, e);
             return 0;
         }
     }
@@ -208,14 +208,14 @@ final class Exchange implements Request.Responder {
     }
 
     @Override
-    public void disconnect(Request answeredRequest, String reason) {
+    public void disconnect(Request completedRequest, String reason) {
         disconnect(reason);
     }
 
     void disconnect(String reason) {
         connection.onEventLoop(() -> {
             disconnectReason = reason;
-            connection.answered(this);
+            connection.completed(this);
         });
     }
 
@@ -227,7 +227,7 @@ final class Exchange implements Request.Responder {
         return dispatcher;
     }
 
-    /** About how much memory it takes once it is answered. The records of a Produce are released by then. */
+    /** About how much memory it takes once it is completed. The records of a Produce are released by then. */
     long heldBytes() {
         long requestBytes = apiKey() == ApiKeys.PRODUCE ? 0 : frameBytes;
         return requestBytes + (long) entries * PARSED_ENTRY_BYTES + (response == null ? 0 : response.heldBytes());
@@ -254,8 +254,8 @@ final class Exchange implements Request.Responder {
         handlerReturned = true;
     }
 
-    void markAnswered() {
-        answered = true;
+    void markCompleted() {
+        completed = true;
     }
 
     boolean isDispatched() {
@@ -266,8 +266,8 @@ final class Exchange implements Request.Responder {
         return handlerReturned;
     }
 
-    boolean isAnswered() {
-        return answered;
+    boolean isCompleted() {
+        return completed;
     }
 
     /** Null when there is nothing to send. */
@@ -275,7 +275,7 @@ final class Exchange implements Request.Responder {
         return response;
     }
 
-    /** Null unless the connection is to be closed instead of answered. */
+    /** Null unless the connection is to be closed without a response. */
     String disconnectReason() {
         return disconnectReason;
     }

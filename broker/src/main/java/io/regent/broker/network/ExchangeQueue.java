@@ -7,8 +7,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * The requests of one connection whose responses are not written yet, oldest first; decides which may be handled next.
  *
  * <p>Confined to the connection's event loop. Kafka's protocol promises that the requests of a connection are
- * processed one after another. Only consecutive Produce requests overlap here: once its handler has returned, with the
- * rest that it may have left, a Produce has appended its records and only waits for replication.
+ * processed one after another. Only consecutive Produce requests overlap here: once its handler has returned, along with any continuation,
+ * a Produce has appended its records and only waits for replication.
  */
 final class ExchangeQueue {
     /** Twice what an idempotent producer has in flight (five). */
@@ -48,24 +48,24 @@ final class ExchangeQueue {
         unhandledBytes += exchange.frameBytes();
     }
 
-    /** The oldest request if it is answered; null otherwise. */
-    Exchange answeredHead() {
+    /** The oldest request if it is completed; null otherwise. */
+    Exchange completedHead() {
         Exchange head = exchanges.peekFirst();
-        return head != null && head.isAnswered() ? head : null;
+        return head != null && head.isCompleted() ? head : null;
     }
 
-    int answered() {
-        int answered = 0;
+    int completed() {
+        int completed = 0;
         for (Exchange exchange : exchanges) {
-            answered += exchange.isAnswered() ? 1 : 0;
+            completed += exchange.isCompleted() ? 1 : 0;
         }
-        return answered;
+        return completed;
     }
 
-    /** About how much memory the answered requests and their responses take. */
-    long answeredBytes() {
+    /** About how much memory the completed requests and their responses take. */
+    long completedBytes() {
         return exchanges.stream()
-                .filter(Exchange::isAnswered)
+                .filter(Exchange::isCompleted)
                 .mapToLong(Exchange::heldBytes)
                 .sum();
     }
@@ -88,16 +88,16 @@ final class ExchangeQueue {
 
     /** The request that may be handled now; null when there is none or it must wait for an earlier one. */
     Exchange nextToHandle() {
-        boolean unansweredBefore = false;
+        boolean pendingBefore = false;
         for (Exchange exchange : exchanges) {
             boolean produce = exchange.apiKey() == ApiKeys.PRODUCE;
             if (!exchange.isDispatched()) {
-                return unansweredBefore && !produce ? null : exchange;
+                return pendingBefore && !produce ? null : exchange;
             }
-            if (!exchange.hasHandlerReturned() || (!exchange.isAnswered() && !produce)) {
+            if (!exchange.hasHandlerReturned() || (!exchange.isCompleted() && !produce)) {
                 return null;
             }
-            unansweredBefore |= !exchange.isAnswered();
+            pendingBefore |= !exchange.isCompleted();
         }
         return null;
     }

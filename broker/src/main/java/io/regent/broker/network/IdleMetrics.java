@@ -22,7 +22,7 @@ final class IdleMetrics implements AutoCloseable {
     private final KafkaMetricsGroup server = new KafkaMetricsGroup("kafka.network", "SocketServer");
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final Queue<Thread> networkThreads = new ConcurrentLinkedQueue<>();
-    /** Its rates are the part of each nanosecond in which the average handler was idle. */
+    /** The rates of this meter are the fraction of time that the average handler was idle. */
     private final Meter handlersIdle = pool.newMeter(HANDLERS, "percent", TimeUnit.NANOSECONDS);
 
     private long measuredNs = System.nanoTime();
@@ -52,7 +52,7 @@ final class IdleMetrics implements AutoCloseable {
         long nowNs = System.nanoTime();
         long elapsedNs = nowNs - measuredNs;
         handlersIdle.mark(Math.clamp(elapsedNs - (busyNs - handlersBusyNs) / handlers, 0, elapsedNs));
-        // Network threads never block but to wait for work, so they are busy while they use a processor.
+        // Network threads block only to wait for work, so their busy time equals their CPU time.
         networkThreads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
         long cpuNs = networkThreads.stream()
                 .mapToLong(thread -> Math.max(0, threads.getThreadCpuTime(thread.threadId())))

@@ -14,7 +14,7 @@ import org.apache.kafka.network.SocketServerConfigs;
  *
  * @param endpoint the address to bind to; an empty host means all interfaces, port 0 any free port
  * @param interBroker whether brokers and the controller connect here
- * @param reserved whether they do while clients have another listener: the limits of the whole broker do not apply then
+ * @param reserved whether only they connect here, as clients have another listener; broker-wide limits then do not apply
  */
 record ListenerSettings(
         ListenerName name,

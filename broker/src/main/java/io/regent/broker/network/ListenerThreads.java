@@ -83,7 +83,7 @@ final class ListenerThreads {
         all().forEach(loop -> loop.execute(task));
     }
 
-    /** Begins to end all threads, and returns their ends. */
+    /** Starts to shut down all threads, and returns their termination futures. */
     synchronized List<Future<?>> shutDown() {
         return all().<Future<?>>map(ListenerThreads::shutDown).toList();
     }

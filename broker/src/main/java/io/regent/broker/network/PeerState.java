@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /** What the peer has done with its side of a connection. */
 enum PeerState {
     OPEN,
-    /** It sends no more. Whether it still reads shows only when a response is written. */
+    /** The peer has stopped sending. Only writing a response reveals whether it still reads. */
     CLOSED,
     RESET;
 
@@ -20,7 +20,7 @@ enum PeerState {
 
     /**
      * Whether a peer that has closed may have sent its requests again on another connection. A client's close that follows a
-     * request at once is a half close or the end of a program. A broker closes to withdraw its requests, however young.
+     * request at once is a half close or the end of a program. A broker closes to withdraw its requests, however recent they are.
      */
     static boolean hasGivenUp(boolean isBroker, long sinceLastReadNs) {
         return isBroker || sinceLastReadNs >= CLOSED_CLIENT_GRACE_NS;

@@ -17,7 +17,7 @@ final class Principals {
     private final ListenerName listener;
     private final Map<String, ?> config;
 
-    /** A class of another kind is left out; the start has warned of it. */
+    /** A class of the wrong type is ignored; a warning was logged at startup. */
     private final boolean isBuilder;
 
     /** @param config the broker's, with the listener's own values */
@@ -37,7 +37,7 @@ final class Principals {
         try {
             return Objects.requireNonNull(
                     builder.build(new PlaintextAuthenticationContext(peer, listener.value())),
-                    "principal.builder.class built no principal");
+                    "principal.builder.class returned no principal");
         } finally {
             if (builder instanceof AutoCloseable closeable) {
                 Utils.closeQuietly(closeable, "principal builder");

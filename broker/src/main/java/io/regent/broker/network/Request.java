@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One decoded request, to be answered exactly once.
+ * One decoded request, to be completed exactly once.
  *
- * <p>Any thread may answer; the server sends the responses of a connection in the order of its requests. Records inside
+ * <p>Any thread may respond; the server sends the responses of a connection in the order of its requests. Records inside
  * the body stay valid for as long as they are referenced.
  */
 public final class Request {
-    /** Receives the answer: one of the first three methods is called, once per request, from any thread. */
+    /** Receives the outcome: one of the first three methods is called, once per request, from any thread. */
     public interface Responder {
         void reply(Request request, AbstractResponse response);
 
@@ -30,9 +30,9 @@ public final class Request {
 
         void disconnect(Request request, String reason);
 
-        /** Runs the rest of a request's handling when {@code awaited} is done: see {@link Request#continueWhen}. */
-        default void continueWhen(Request request, CompletableFuture<?> awaited, Runnable rest) {
-            var unused = awaited.whenComplete((done, failure) -> rest.run());
+        /** Runs a request's continuation when {@code awaited} is done: see {@link Request#continueWhen}. */
+        default void continueWhen(Request request, CompletableFuture<?> awaited, Runnable continuation) {
+            var unused = awaited.whenComplete((done, failure) -> continuation.run());
         }
 
         default boolean isConnected(Request request) {
@@ -49,7 +49,7 @@ public final class Request {
     private final RequestContext context;
     private final AbstractRequest body;
     private final Responder responder;
-    private final AtomicBoolean answered = new AtomicBoolean();
+    private final AtomicBoolean completed = new AtomicBoolean();
     private volatile int throttleMs;
     private volatile long throttledAtNs;
 
@@ -110,7 +110,7 @@ public final class Request {
         return verdict.admitted();
     }
 
-    /** What is left of the last verdict's throttle time. Never nothing: it tells the client why something was withheld. */
+    /** The remaining throttle time of the last verdict. It stays above 0, so that the client learns why something was withheld. */
     int remainingThrottleMs() {
         return throttleMs == 0
                 ? 0
@@ -132,8 +132,8 @@ public final class Request {
         return responder.isConnected(this);
     }
 
-    public boolean isAnswered() {
-        return answered.get();
+    public boolean isCompleted() {
+        return completed.get();
     }
 
     /** Sends the response after those of all earlier requests of this connection. */
@@ -156,25 +156,25 @@ public final class Request {
 
     /**
      * Sends the request type's error response for {@code error}. If it has none (acks=0), the connection is closed,
-     * which is how such a client learns of an error. Only logs when the request is already answered.
+     * which is how such a client learns of an error. Only logs when the request is already completed.
      */
     public void fail(Throwable error) {
         Throwable cause = Errors.maybeUnwrapException(error);
         if (!(cause instanceof ApiException)) {
             LOG.error("Unexpected error while handling {}", summary(), cause);
         }
-        if (!answered.compareAndSet(false, true)) {
+        if (!completed.compareAndSet(false, true)) {
             return;
         }
         AbstractResponse response;
         try {
             response = body.getErrorResponse(cause);
         } catch (RuntimeException noErrorForm) {
-            LOG.error("No error response for {}", summary(), noErrorForm);
+            LOG.error("Cannot build an error response for {}; closing the connection", summary(), noErrorForm);
             response = null;
         }
         if (response == null) {
-            responder.disconnect(this, "failed without a response to carry the error: " + cause);
+            responder.disconnect(this, "a request failed, and has no response that could report the error: " + cause);
         } else {
             responder.reply(this, response);
         }
@@ -189,16 +189,16 @@ public final class Request {
     }
 
     /**
-     * Runs the rest of the handling on a request thread, once {@code awaited} is done. The handler calls it
-     * once at most, and so does each rest. The connection's next request waits until that rest has returned: a Produce that waits has
-     * appended nothing yet, and the next one must not overtake it.
+     * Runs a continuation on a request thread, once {@code awaited} is done. The handler calls it
+     * once at most, as does each continuation. The connection's next request waits until the continuation has returned: a Produce that
+     * waits has appended nothing yet, and the next one must not overtake it.
      *
-     * @param awaited a failure of it is answered with the request type's error response
+     * @param awaited if it fails, the request type's error response is sent
      */
-    public <T> void continueWhen(CompletableFuture<T> awaited, Consumer<? super T> rest) {
+    public <T> void continueWhen(CompletableFuture<T> awaited, Consumer<? super T> continuation) {
         responder.continueWhen(this, awaited, () -> {
             try {
-                rest.accept(awaited.join());
+                continuation.accept(awaited.join());
             } catch (Throwable e) {
                 fail(e);
             }
@@ -206,8 +206,8 @@ public final class Request {
     }
 
     private void claim() {
-        if (!answered.compareAndSet(false, true)) {
-            throw new IllegalStateException("answered twice: " + summary());
+        if (!completed.compareAndSet(false, true)) {
+            throw new IllegalStateException("responded twice: " + summary());
         }
     }
 

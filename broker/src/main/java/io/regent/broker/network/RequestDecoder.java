@@ -57,7 +57,7 @@ final class RequestDecoder {
     /**
      * Parses the header, on the event loop. The body stays in the frame.
      *
-     * @throws InvalidRequestException when it is no header of a request that kafka-clients knows
+     * @throws InvalidRequestException when it is not the header of a request that kafka-clients knows
      */
     RequestContext header(ByteBuffer frame) {
         try {

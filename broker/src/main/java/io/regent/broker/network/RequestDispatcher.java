@@ -102,26 +102,26 @@ final class RequestDispatcher {
         LockSupport.parkNanos(traffic.pauseNs(exchange.handledNanos(), queued.get()));
     }
 
-    /** A request whose handler left a rest counts as being handled until that has returned. */
+    /** A request stays in progress until its continuation returns. */
     private void run(Exchange exchange, Runnable step) {
         exchange.handlingStarted();
         try {
             step.run();
         } finally {
             busyNanos.add(exchange.handlingEnded());
-            exchange.takeRest().ifPresentOrElse(rest -> continueLater(exchange, rest), () -> {
+            exchange.takeContinuation().ifPresentOrElse(continuation -> continueLater(exchange, continuation), () -> {
                 exchange.releaseMemory();
                 exchange.connection().handlerReturned(exchange);
             });
         }
     }
 
-    private void continueLater(Exchange exchange, Exchange.Rest rest) {
-        var unused = rest.awaited().whenComplete((done, failure) -> {
+    private void continueLater(Exchange exchange, Exchange.Continuation continuation) {
+        var unused = continuation.awaited().whenComplete((done, failure) -> {
             try {
-                threads.execute(() -> run(exchange, rest.work()));
+                threads.execute(() -> run(exchange, continuation.work()));
             } catch (RejectedExecutionException closed) {
-                LOG.debug("Dropped the rest of a request: the server is closed");
+                LOG.debug("Dropped the continuation of a request: the server is closed");
             }
         });
     }
@@ -137,7 +137,7 @@ final class RequestDispatcher {
         try {
             handler.handle(request);
         } catch (Throwable e) {
-            // Errors must be answered too, or this connection would hang for ever.
+            // Errors need a response too, or this connection would hang forever.
             request.fail(e);
         }
     }
@@ -155,7 +155,9 @@ final class RequestDispatcher {
     void awaitStopped() {
         try {
             if (!threads.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("Requests are still being handled after {} ms: going on without them", CLOSE_TIMEOUT_MS);
+                LOG.warn(
+                        "Requests are still in progress after {} ms; continuing the shutdown without waiting for them",
+                        CLOSE_TIMEOUT_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -190,7 +190,7 @@ public final class RequestServer implements AutoCloseable {
                 .channel();
     }
 
-    /** Starts to serve a connection that has its place in the quotas. */
+    /** Starts to serve a connection that has its slot in the quotas. */
     private void open(ListenerSettings listener, SocketChannel channel) {
         InetAddress peer = channel.remoteAddress().getAddress();
         Connection connection;
@@ -207,7 +207,7 @@ public final class RequestServer implements AutoCloseable {
             configure(channel.config(), connection);
             channel.pipeline().addLast(idleTimeout, connection);
         } catch (RuntimeException | LinkageError e) {
-            LOG.warn("Closing a new connection from {}: {}", peer, e.toString());
+            LOG.warn("Failed to set up a connection from {}; closing it: {}", peer, e.toString());
             Acceptor.close(channel);
             quotas.release(listener.name(), peer);
             return;
@@ -264,7 +264,7 @@ public final class RequestServer implements AutoCloseable {
         threads.values().forEach(own -> own.executeOnEach(task));
     }
 
-    /** Releases the ports and closes all connections at once, without answering the requests being handled. */
+    /** Releases the ports and closes all connections at once, without responding to the requests in progress. */
     public void disconnect() {
         releasePorts();
         threads.values().forEach(ListenerThreads::closeConnections);

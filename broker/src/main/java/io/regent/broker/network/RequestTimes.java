@@ -1,7 +1,7 @@
 package io.regent.broker.network;
 
 /**
- * Where the time of one request went, in nanoseconds but for the throttle time. Immutable.
+ * The phases of one request, in nanoseconds except for the throttle time. Immutable.
  *
  * @param queued until a handler thread took it
  * @param local until its handler was done or had the response

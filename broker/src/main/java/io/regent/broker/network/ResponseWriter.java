@@ -118,7 +118,7 @@ final class ResponseWriter implements ResponseChannel {
     private int copy(FileChannel file, long position, int count) throws IOException {
         int read = buffer(count).writeBytes(file, position, count);
         if (read < 0) {
-            throw new EOFException("The log was truncated while it was sent");
+            throw new EOFException("The log was truncated while the response was being sent");
         }
         accepted += read;
         return read;

@@ -92,8 +92,8 @@ final class SegmentRegion extends DefaultFileRegion {
     private void requireUntruncated() throws IOException {
         long end = super.position() + count();
         if (file.size() < end) {
-            throw new IOException("The log was truncated while it was sent: " + end + " bytes were expected, "
-                    + file.size() + " are left");
+            throw new IOException("The log was truncated while the response was being sent: " + end
+                    + " bytes were expected, " + file.size() + " are left");
         }
     }
 }

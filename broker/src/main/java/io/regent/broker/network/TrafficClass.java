@@ -19,7 +19,7 @@ enum TrafficClass {
     /** Requests that have arrived at once: twice what clients usually have in flight. */
     static final int BULK_FROM_SENT_AHEAD = 10;
 
-    /** So many connections with a bulk request at one moment are a flood. */
+    /** This many connections with simultaneous bulk requests count as a flood. */
     private static final int FLOOD_FROM_QUEUED = 200;
 
     /** A flood gets a tenth of a thread's time. */

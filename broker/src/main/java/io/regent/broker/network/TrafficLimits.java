@@ -22,7 +22,7 @@ public interface TrafficLimits {
     };
 
     /**
-     * A request that is being answered.
+     * A request whose response is about to be sent.
      *
      * @param handledNanos how long a handler thread worked on it
      */

@@ -188,7 +188,7 @@ class PartitionLogTest {
         log.appendAsLeader(batch("3"), EPOCH + 1, AppendOrigin.CLIENT);
         log.updateHighWatermark(3);
 
-        assertThat(log.truncateTo(1)).isEqualTo(LogMaintenance.Cut.UNFLUSHED);
+        assertThat(log.truncateTo(1)).isEqualTo(LogMaintenance.Truncated.UNFLUSHED);
 
         assertThat(log.logEndOffset()).isEqualTo(1);
         assertThat(log.highWatermark()).isEqualTo(1);

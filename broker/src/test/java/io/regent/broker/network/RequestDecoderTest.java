@@ -128,7 +128,7 @@ class RequestDecoderTest {
                 Duration.ofSeconds(5),
                 () -> assertThatThrownBy(() -> decode(produce(4_000, i -> "topic")))
                         .isInstanceOf(InvalidRequestException.class)
-                        .hasMessageContaining("topic_data name the same"));
+                        .hasMessageContaining("topic_data repeat a name"));
     }
 
     private static ByteBuffer produce(int topics, IntFunction<String> name) {

@@ -60,7 +60,7 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     public void onUpdate(MetadataSnapshot now, Set<TopicPartition> deleted) {
         Announcement announced = new Announcement(clockMs.getAsLong(), now);
         while (!waiting.offer(announced)) {
-            // What it changed shows in the next one.
+            // The changes of a dropped snapshot appear in the next one.
             waiting.poll();
         }
     }

@@ -37,13 +37,13 @@ public final class ClusterJson implements AutoCloseable {
         this.transactions = new TransactionsJson(broker.transactions(), System::currentTimeMillis);
         this.reassignments = new Latest<>(List.of(), broker.reassignments());
         broker.metadata().addListener(history);
-        broker.metadata().addListener((now, deleted) -> terms.look());
+        broker.metadata().addListener((now, deleted) -> terms.refresh());
         history.start();
     }
 
     /** Writes the cluster, with the partitions that are wanted. */
     public void write(OutputStream out, ClusterQuery query) throws IOException {
-        terms.look();
+        terms.refresh();
         Overview overview = history.overview();
         Overview.Page page = overview.page(query.filter(), query.troubled(), query.offset(), query.limit());
         try (JsonGenerator json = JSON.createGenerator(out)) {

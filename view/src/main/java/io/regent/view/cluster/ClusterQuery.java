@@ -6,7 +6,7 @@ import java.util.Map;
  * Which partitions and changes a client wants to see.
  *
  * @param filter text in the names of the topics; "" for all
- * @param troubled leaves out partitions that are in order
+ * @param troubled leaves out healthy partitions
  * @param offset how many partitions to skip
  * @param limit how many partitions to show at most
  */
@@ -31,7 +31,7 @@ public record ClusterQuery(String filter, boolean troubled, int offset, int limi
                 number(parameters, "limit", DEFAULT_LIMIT, MAX_LIMIT));
     }
 
-    /** @throws IllegalArgumentException when it is no number from 0 to {@code max} */
+    /** @throws IllegalArgumentException when it is not a number from 0 to {@code max} */
     public static int number(Map<String, String> parameters, String name, int absent, int max) {
         String text = parameters.get(name);
         if (text == null) {

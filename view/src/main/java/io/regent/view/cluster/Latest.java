@@ -7,13 +7,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * An answer that costs the broker some work, as of a moment ago. It is requested only while somebody looks, at most every two seconds. Any
+ * Caches a value that is expensive for the broker to compute. It is refreshed only when read, at most every two seconds. Any
  * thread.
  */
 final class Latest<T> {
     static final long INTERVAL_MS = 2_000;
 
-    /** Enough for a broker that is well, so that a single look gets the present answer. The page looks every 250 ms. */
+    /** Long enough for a healthy broker, so that a single request gets the current value. The page polls every 250 ms. */
     private static final long WAIT_MS = 100;
 
     private final Supplier<CompletableFuture<T>> source;
@@ -37,7 +37,7 @@ final class Latest<T> {
         long before = requestedMs.get();
         long nowMs = clockMs.getAsLong();
         if (nowMs - before >= INTERVAL_MS && requestedMs.compareAndSet(before, nowMs)) {
-            // Without an answer, as when there is no controller, the last one stays.
+            // If the refresh fails, as when there is no controller, the last value stays.
             source.get()
                     .thenAccept(found -> latest = found)
                     .exceptionally(error -> null)

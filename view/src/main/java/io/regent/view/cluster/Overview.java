@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * under-replicated, then by name. Immutable; any thread.
  *
  * @param topics by name
- * @param troubled the partitions that are not in order, worst first
+ * @param troubled the unhealthy partitions, worst first
  * @param brokers what each broker that is live or has replicas leads and stores, by id
  */
 record Overview(
@@ -91,7 +91,7 @@ record Overview(
      * The partitions whose topic has this text in its name.
      *
      * @param filter "" for all
-     * @param troubledOnly leaves out those in order
+     * @param troubledOnly leaves out healthy partitions
      */
     Page page(String filter, boolean troubledOnly, int offset, int limit) {
         List<Row> rows = new ArrayList<>();

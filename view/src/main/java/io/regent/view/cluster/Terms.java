@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Which node was the controller when, as this node learned it. {@link #look} is cheap and may be called often, by any thread.
+ * Which node was the controller when, as this node learned it. {@link #refresh} is cheap and may be called often, by any thread.
  *
  * <p>Its own terms come with their stages. Of others it knows what {@code /controller} said.
  */
 final class Terms {
-    /** As many as people look at. */
+    /** How many terms are kept for display. */
     private static final int KEPT = 20;
 
     /**
@@ -36,13 +36,13 @@ final class Terms {
     }
 
     /** Reads {@code /controller} if there is a term that is not known yet. */
-    void look() {
+    void refresh() {
         int epoch = controller.epoch();
         if (isKnown(epoch) || !reading.compareAndSet(false, true)) {
             return;
         }
         var unused = controller.active().whenComplete((found, failure) -> {
-            // The epoch may have risen meanwhile. Then the znode may be of either term, and the next look reads it
+            // The epoch may have risen meanwhile. Then the znode may be of either term, and the next refresh reads it
             // again.
             if (failure == null && found.isPresent() && controller.epoch() == epoch) {
                 add(new Term(found.get().brokerId(), epoch, found.get().timestampMs(), Map.of()));

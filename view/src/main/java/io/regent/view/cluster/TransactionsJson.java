@@ -22,16 +22,16 @@ final class TransactionsJson {
     private static final MetricName LATE_PARTITIONS = new KafkaMetricsGroup("kafka.server", "ReplicaManager")
             .metricName("PartitionsWithLateTransactionsCount", Map.of());
 
-    /** Ages are those at the time of the answer: by now the transactions may have ended. */
-    private record Answer(long atMs, List<OpenTransaction> open, int latePartitions) {}
+    /** Ages are as of the time of the sample: the transactions may have ended since. */
+    private record Sample(long atMs, List<OpenTransaction> open, int latePartitions) {}
 
-    private final Latest<Answer> latest;
+    private final Latest<Sample> latest;
 
     TransactionsJson(Supplier<CompletableFuture<List<OpenTransaction>>> source, LongSupplier clockMs) {
-        latest = new Latest<>(new Answer(0, List.of(), 0), () -> {
+        latest = new Latest<>(new Sample(0, List.of(), 0), () -> {
             // Counted here, and not on the coordinator's thread.
             int latePartitions = latePartitions();
-            return source.get().thenApply(open -> new Answer(clockMs.getAsLong(), open, latePartitions));
+            return source.get().thenApply(open -> new Sample(clockMs.getAsLong(), open, latePartitions));
         });
     }
 
@@ -42,21 +42,21 @@ final class TransactionsJson {
     }
 
     void write(JsonGenerator json) throws IOException {
-        Answer answer = latest.get();
-        List<OpenTransaction> shown = answer.open().stream()
-                .sorted(Comparator.comparing((OpenTransaction each) -> !each.isLate(answer.atMs()))
+        Sample sample = latest.get();
+        List<OpenTransaction> shown = sample.open().stream()
+                .sorted(Comparator.comparing((OpenTransaction each) -> !each.isLate(sample.atMs()))
                         .thenComparingLong(OpenTransaction::startedMs))
                 .limit(SHOWN)
                 .toList();
         json.writeObjectFieldStart("transactions");
-        json.writeNumberField("at", answer.atMs());
-        json.writeNumberField("open", answer.open().size());
+        json.writeNumberField("at", sample.atMs());
+        json.writeNumberField("open", sample.open().size());
         json.writeNumberField(
                 "late",
-                answer.open().stream()
-                        .filter(each -> each.isLate(answer.atMs()))
+                sample.open().stream()
+                        .filter(each -> each.isLate(sample.atMs()))
                         .count());
-        json.writeNumberField("latePartitions", answer.latePartitions());
+        json.writeNumberField("latePartitions", sample.latePartitions());
         json.writeArrayFieldStart("rows");
         for (OpenTransaction each : shown) {
             json.writeStartObject();
@@ -65,7 +65,7 @@ final class TransactionsJson {
             json.writeNumberField("since", each.startedMs());
             json.writeNumberField("timeoutMs", each.timeoutMs());
             json.writeNumberField("partitions", each.partitions());
-            json.writeBooleanField("late", each.isLate(answer.atMs()));
+            json.writeBooleanField("late", each.isLate(sample.atMs()));
             json.writeEndObject();
         }
         json.writeEndArray();

@@ -36,20 +36,25 @@ final class JvmMetrics {
         threads(out, ManagementFactory.getThreadMXBean());
         int classes = ManagementFactory.getClassLoadingMXBean().getLoadedClassCount();
         for (String name : List.of("jvm_classes_loaded", "jvm_classes_currently_loaded")) {
-            out.add(name, MetricType.GAUGE, "Classes that are loaded", "", classes);
+            out.add(name, MetricType.GAUGE, "Classes currently loaded", "", classes);
         }
         residentBytes()
                 .ifPresent(bytes ->
                         out.add("process_resident_memory_bytes", MetricType.GAUGE, "Resident memory", "", bytes));
         double started = ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3;
-        out.add("process_start_time_seconds", MetricType.GAUGE, "When the process started, since 1970", "", started);
+        out.add(
+                "process_start_time_seconds",
+                MetricType.GAUGE,
+                "Start time of the process, in seconds since 1970",
+                "",
+                started);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             double cpu = system.getProcessCpuTime() / 1e9;
             out.add("process_cpu_seconds_total", MetricType.COUNTER, "Processor time of the process", "", cpu);
             long files = system.getOpenFileDescriptorCount();
             out.add("process_open_fds", MetricType.GAUGE, "Open file descriptors", "", files);
             long limit = system.getMaxFileDescriptorCount();
-            out.add("process_max_fds", MetricType.GAUGE, "How many file descriptors may be open", "", limit);
+            out.add("process_max_fds", MetricType.GAUGE, "Maximum number of open file descriptors", "", limit);
         }
     }
 
@@ -68,9 +73,9 @@ final class JvmMetrics {
     private static void threads(Exposition out, ThreadMXBean threads) {
         out.add("jvm_threads_current", MetricType.GAUGE, "Threads of the JVM", "", threads.getThreadCount());
         out.add("jvm_threads_daemon", MetricType.GAUGE, "Daemon threads", "", threads.getDaemonThreadCount());
-        out.add("jvm_threads_peak", MetricType.GAUGE, "Most threads at one time", "", threads.getPeakThreadCount());
+        out.add("jvm_threads_peak", MetricType.GAUGE, "Peak number of threads", "", threads.getPeakThreadCount());
         long[] deadlocked = Objects.requireNonNullElse(threads.findDeadlockedThreads(), new long[0]);
-        out.add("jvm_threads_deadlocked", MetricType.GAUGE, "Threads that wait for each other", "", deadlocked.length);
+        out.add("jvm_threads_deadlocked", MetricType.GAUGE, "Deadlocked threads", "", deadlocked.length);
         List<Thread.State> states = Stream.of(threads.getThreadInfo(threads.getAllThreadIds()))
                 .filter(Objects::nonNull)
                 .map(ThreadInfo::getThreadState)
@@ -86,7 +91,7 @@ final class JvmMetrics {
         }
     }
 
-    /** Only Linux tells. */
+    /** Only Linux reports it. */
     private static Optional<Long> residentBytes() {
         try {
             return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()

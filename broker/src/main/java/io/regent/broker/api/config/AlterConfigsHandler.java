@@ -114,7 +114,7 @@ public final class AlterConfigsHandler {
                         resource -> legacy(resource, one, data.validateOnly()))));
         alterEach(request, requested, altered -> {
             AlterConfigsResponseData response = new AlterConfigsResponseData();
-            // Kafka's class for this response fails on a resource that it has twice.
+            // Kafka's response class fails on a duplicate resource.
             altered.stream()
                     .distinct()
                     .forEach(one -> response.responses()
@@ -192,7 +192,7 @@ public final class AlterConfigsHandler {
                     "Invalid config value for resource " + resource + ": " + cause.getMessage()));
         }
         if (!(cause instanceof ApiException)) {
-            LOG.error("Could not alter the configuration of {}", resource, cause);
+            LOG.error("Failed to alter the configuration of {}", resource, cause);
         }
         return ApiError.fromThrowable(cause);
     }

@@ -110,7 +110,7 @@ public final class ClientQuotasHandler {
                 request,
                 done -> new AlterClientQuotasResponse(new AlterClientQuotasResponseData()
                         .setEntries(altered.stream()
-                                .map(ClientQuotasHandler::answer)
+                                .map(ClientQuotasHandler::responseEntry)
                                 .toList())));
     }
 
@@ -172,7 +172,7 @@ public final class ClientQuotasHandler {
         return value;
     }
 
-    private static AlterClientQuotasResponseData.EntryData answer(Altered altered) {
+    private static AlterClientQuotasResponseData.EntryData responseEntry(Altered altered) {
         ApiError outcome = altered.outcome.join();
         return new AlterClientQuotasResponseData.EntryData()
                 .setEntity(altered.entry.entity().stream()

@@ -99,7 +99,7 @@ public final class ConfigAlterations {
     /**
      * Alters the configuration of this broker, or of all brokers if the name is empty.
      *
-     * @return fails with INVALID_REQUEST (as Kafka answers) for a key that cannot be altered or a value that cannot be
+     * @return fails with INVALID_REQUEST (as in Kafka) for a key that cannot be altered or a value that cannot be
      */
     CompletableFuture<Void> ofBroker(String name, Alteration alteration, boolean validateOnly) {
         boolean perBroker = !name.isEmpty();

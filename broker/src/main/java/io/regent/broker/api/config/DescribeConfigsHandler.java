@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
@@ -151,9 +152,9 @@ public final class DescribeConfigsHandler implements RequestHandler {
     }
 
     private static DescribeConfigsResult erroneous(Throwable failure) {
-        Throwable cause = Responses.unwrap(failure);
+        Throwable cause = Errors.maybeUnwrapException(failure);
         if (!(cause instanceof ApiException)) {
-            LOG.error("Could not describe a configuration", cause);
+            LOG.error("Failed to describe a configuration", cause);
         }
         ApiError error = ApiError.fromThrowable(cause);
         return new DescribeConfigsResult()

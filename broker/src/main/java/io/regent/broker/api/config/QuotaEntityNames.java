@@ -38,7 +38,7 @@ final class QuotaEntityNames {
                 }
                 case CLIENTS -> entity.put(ClientQuotaEntity.CLIENT_ID, read(name));
                 case IPS -> entity.put(ClientQuotaEntity.IP, read(name));
-                default -> throw new IllegalArgumentException("no quotas are kept for " + type);
+                default -> throw new IllegalArgumentException("quotas are not supported for " + type);
             }
             return entity;
         }

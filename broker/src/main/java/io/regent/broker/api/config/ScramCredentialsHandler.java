@@ -195,7 +195,7 @@ public final class ScramCredentialsHandler {
                                     .generateCredential(
                                             upsertion.salt(), upsertion.saltedPassword(), upsertion.iterations())));
                 } catch (NoSuchAlgorithmException e) {
-                    throw new UnsupportedSaslMechanismException(change.mechanism + " is not known to this JDK", e);
+                    throw new UnsupportedSaslMechanismException(change.mechanism + " is not supported by this JDK", e);
                 }
             }
         }

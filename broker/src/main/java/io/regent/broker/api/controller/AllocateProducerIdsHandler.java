@@ -40,15 +40,17 @@ public final class AllocateProducerIdsHandler implements RequestHandler {
     }
 
     /** Logs a failure, since the response has no field for an error message. */
-    private static AllocateProducerIdsResponse response(ControllerResponse.ProducerIdsAllocated answer) {
+    private static AllocateProducerIdsResponse response(ControllerResponse.ProducerIdsAllocated allocated) {
         AllocateProducerIdsResponseData data = new AllocateProducerIdsResponseData()
-                .setErrorCode(answer.outcome().error().code());
-        if (answer.outcome().isOk()) {
-            data.setProducerIdStart(answer.block().first())
+                .setErrorCode(allocated.outcome().error().code());
+        if (allocated.outcome().isOk()) {
+            data.setProducerIdStart(allocated.block().first())
                     .setProducerIdLen(Math.toIntExact(
-                            answer.block().last() - answer.block().first() + 1));
+                            allocated.block().last() - allocated.block().first() + 1));
         } else {
-            LOG.warn("No producer ids were given out: {}", answer.outcome().message());
+            LOG.warn(
+                    "Failed to allocate a block of producer ids: {}",
+                    allocated.outcome().message());
         }
         return new AllocateProducerIdsResponse(data);
     }

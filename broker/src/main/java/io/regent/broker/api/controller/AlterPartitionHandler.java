@@ -43,7 +43,7 @@ public final class AlterPartitionHandler implements RequestHandler {
         Responses.sendWhenDone(
                 controller.request(alteration, ControllerResponse.PartitionsAltered.class),
                 request,
-                answer -> new AlterPartitionResponse(response(answer)));
+                reply -> new AlterPartitionResponse(response(reply)));
     }
 
     static List<ControllerRequests.PartitionChange> changes(AlterPartitionRequestData data, short version) {
@@ -80,11 +80,11 @@ public final class AlterPartitionHandler implements RequestHandler {
                 brokerEpochs);
     }
 
-    private static AlterPartitionResponseData response(ControllerResponse.PartitionsAltered answer) {
+    private static AlterPartitionResponseData response(ControllerResponse.PartitionsAltered reply) {
         AlterPartitionResponseData response = new AlterPartitionResponseData()
-                .setErrorCode(answer.outcome().error().code());
+                .setErrorCode(reply.outcome().error().code());
         Map<ControllerRequests.TopicRef, AlterPartitionResponseData.TopicData> topics = new LinkedHashMap<>();
-        for (AlteredPartition altered : answer.partitions()) {
+        for (AlteredPartition altered : reply.partitions()) {
             topics.computeIfAbsent(altered.topic(), AlterPartitionHandler::topic)
                     .partitions()
                     .add(partition(altered));

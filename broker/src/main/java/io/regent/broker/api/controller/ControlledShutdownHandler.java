@@ -33,13 +33,13 @@ public final class ControlledShutdownHandler implements RequestHandler {
         ControllerRequests.Shutdown shutdown = new ControllerRequests.Shutdown(
                 body.data().brokerId(), body.data().brokerEpoch());
         Responses.sendWhenDone(
-                controller.request(shutdown, ControllerResponse.ShutdownProgress.class), request, answer -> {
+                controller.request(shutdown, ControllerResponse.ShutdownProgress.class), request, reply -> {
                     Set<TopicPartition> remaining = new HashSet<>();
-                    answer.remaining()
+                    reply.remaining()
                             .forEach(partition ->
                                     remaining.add(new TopicPartition(partition.topic(), partition.partition())));
                     return ControlledShutdownResponse.prepareResponse(
-                            ControllerTypes.error(answer.outcome().error()), remaining);
+                            ControllerTypes.error(reply.outcome().error()), remaining);
                 });
     }
 }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Serves requests on a controller-only node. Such a node gets no metadata while another node is the active controller,
  * so it closes the connections of clients, which then try the next node that they know.
  *
- * <p>Any request thread may call it. It never answers with metadata of an earlier term.
+ * <p>Any request thread may call it. It never responds with metadata of an earlier term.
  */
 public final class ControllerOnlyHandler implements RequestHandler {
     /** Always served. UpdateMetadata comes from this node's own controller as soon as it is active. */
@@ -29,7 +29,7 @@ public final class ControllerOnlyHandler implements RequestHandler {
         if (controller.isActive() || ALWAYS.contains(request.header().apiKey())) {
             inner.handle(request);
         } else {
-            request.disconnect("this node stores no data, and is not the active controller");
+            request.disconnect("this node has the controller role only, and is not the active controller");
         }
     }
 }

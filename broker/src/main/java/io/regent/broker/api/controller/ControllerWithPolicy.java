@@ -94,7 +94,7 @@ public final class ControllerWithPolicy implements LocalController {
                             .orElse(ErrorCode.POLICY_VIOLATION),
                     refusal);
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("The policy failed on topic {}", topic.name(), e);
+            LOG.error("The create-topic policy threw an unexpected exception for topic {}", topic.name(), e);
             return Outcome.refused(ErrorCode.UNKNOWN_SERVER_ERROR, "");
         }
     }

@@ -22,7 +22,7 @@ public record UpdateFeaturesHandler(LocalController controller) implements Reque
         for (var update : request.body(UpdateFeaturesRequest.class).data().featureUpdates()) {
             refusals.put(
                     update.feature(),
-                    new ApiError(Errors.INVALID_REQUEST, "A cluster in ZooKeeper mode has no such feature"));
+                    new ApiError(Errors.INVALID_REQUEST, "This feature is not supported in ZooKeeper mode"));
         }
         request.reply(UpdateFeaturesResponse.createWithErrors(ApiError.NONE, refusals, 0));
     }

@@ -77,7 +77,7 @@ public final class FindCoordinatorHandler implements RequestHandler {
         if (type == CoordinatorType.TRANSACTION.id()) {
             return leader(Topic.TRANSACTION_STATE_TOPIC_NAME, transactions::partitionFor, key, listener);
         }
-        return refused(key, Errors.INVALID_REQUEST, "There is no coordinator of key type " + type);
+        return refused(key, Errors.INVALID_REQUEST, "Unsupported coordinator key type " + type);
     }
 
     private Coordinator leader(String topic, ToIntFunction<String> partitionFor, String key, ListenerName listener) {

@@ -34,7 +34,7 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
 /**
  * Serves the requests for group offsets: OffsetCommit, OffsetFetch and OffsetDelete.
  *
- * <p>Any request thread may call it; a commit is answered once it is replicated. Version 0 of OffsetCommit and
+ * <p>Any request thread may call it; the response to a commit is sent once it is replicated. Version 0 of OffsetCommit and
  * OffsetFetch is served by {@link ZooKeeperOffsetsHandler}.
  */
 public final class GroupOffsetsHandler {

@@ -34,9 +34,9 @@ public final class AlterReplicaLogDirsHandler implements RequestHandler {
                                 partition.topic(), name -> new AlterReplicaLogDirTopicResult().setTopicName(name))
                         .partitions()
                         .add(move(partition, logDir)));
-        AlterReplicaLogDirsResponseData answer = new AlterReplicaLogDirsResponseData();
-        answer.results().addAll(topics.values());
-        request.reply(new AlterReplicaLogDirsResponse(answer));
+        AlterReplicaLogDirsResponseData responseData = new AlterReplicaLogDirsResponseData();
+        responseData.results().addAll(topics.values());
+        request.reply(new AlterReplicaLogDirsResponse(responseData));
     }
 
     private AlterReplicaLogDirPartitionResult move(TopicPartition partition, String logDir) {

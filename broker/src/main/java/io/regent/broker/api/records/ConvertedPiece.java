@@ -43,7 +43,8 @@ record ConvertedPiece(ByteBuffer bytes, int records, int endPosition) {
                     if (out.position() > 0) {
                         break;
                     }
-                    throw new UnsupportedCompressionTypeException("Message format " + format + " has no zstd");
+                    throw new UnsupportedCompressionTypeException(
+                            "Message format " + format + " does not support zstd");
                 }
                 if (batch.magic() <= format) {
                     out.ensureRemaining(batch.sizeInBytes());

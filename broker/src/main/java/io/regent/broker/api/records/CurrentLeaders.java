@@ -47,7 +47,7 @@ final class CurrentLeaders {
 
     /**
      * The leader of a partition. A replica on this broker knows a new leader before the metadata does, and requests
-     * that wait on the partition are answered at that moment.
+     * that wait on the partition are completed at that moment.
      */
     Leader of(TopicPartition partition) {
         Leader leader = replicas.apply(partition)

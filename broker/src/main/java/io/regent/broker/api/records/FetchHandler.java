@@ -37,16 +37,16 @@ import org.apache.kafka.storage.internals.log.FetchPartitionData;
 /**
  * Serves Fetch for consumers and followers, with and without fetch sessions.
  *
- * <p>Called by request threads; a fetch that finds fewer than min.bytes is answered later, by another thread. Records
+ * <p>Called by request threads; a fetch that finds fewer than min.bytes is completed later, by another thread. Records
  * are sent from the log's files, except to old clients that need an older format.
  */
 public final class FetchHandler implements RequestHandler, AutoCloseable {
-    /** For the waiting fetches of consumers, and as much for those of followers, whom consumers must not displace. */
+    /** Memory for the waiting fetches of consumers. Followers get as much again, so that consumers cannot displace them. */
     static final int WAITS_SHARE_OF_HEAP = 8;
 
     private static final int CONVERTED_SHARE_OF_HEAP = 16;
 
-    /** Each needs memory for a batch and its conversion. They start with the first old consumer. */
+    /** Each converter thread needs memory for a batch and its conversion. They start with the first old consumer. */
     private static final int CONVERTER_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 4);
 
     private static final long ABANDONED_CHECK_INTERVAL_MS = 1_000;
@@ -175,7 +175,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         short version = request.header().apiVersion();
         CurrentLeaders leaders =
                 CurrentLeaders.knownTo(replicas.partitions(), metadata.current(), request.context().listenerName);
-        LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> answered = new LinkedHashMap<>();
+        LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> fetchedData = new LinkedHashMap<>();
         read.forEach((id, data) -> {
             FetchResponseData.PartitionData partition = partition(id, data, version);
             boolean wrongLeader =
@@ -184,10 +184,10 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
                 CurrentLeaders.Leader leader = leaders.of(id.topicPartition());
                 partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
             }
-            answered.put(id, partition);
+            fetchedData.put(id, partition);
         });
-        answered.putAll(refused);
-        FetchResponse response = context.respond(answered);
+        fetchedData.putAll(refused);
+        FetchResponse response = context.respond(fetchedData);
         leaders.named()
                 .forEach(node -> response.data()
                         .nodeEndpoints()

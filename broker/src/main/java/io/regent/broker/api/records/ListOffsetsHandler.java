@@ -54,14 +54,14 @@ public final class ListOffsetsHandler implements RequestHandler {
         for (ListOffsetsTopic topic : body.topics()) {
             List<ListOffsetsPartitionResponse> partitions = topic.partitions().stream()
                     .map(requested ->
-                            answer(body, new TopicPartition(topic.name(), requested.partitionIndex()), requested))
+                            lookUp(body, new TopicPartition(topic.name(), requested.partitionIndex()), requested))
                     .toList();
             topics.add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(partitions));
         }
         request.reply(new ListOffsetsResponse(new ListOffsetsResponseData().setTopics(topics)));
     }
 
-    private ListOffsetsPartitionResponse answer(
+    private ListOffsetsPartitionResponse lookUp(
             ListOffsetsRequest body, TopicPartition id, ListOffsetsPartition requested) {
         if (body.version() > 0 && body.duplicatePartitions().contains(id)) {
             return refused(requested, Errors.INVALID_REQUEST);
@@ -75,7 +75,7 @@ public final class ListOffsetsHandler implements RequestHandler {
         } catch (ApiException refusal) {
             return refused(requested, known(Errors.forException(refusal), body.version()));
         } catch (RuntimeException unexpected) {
-            LOG.error("Could not look up an offset of {}", id, unexpected);
+            LOG.error("Failed to look up an offset of {}", id, unexpected);
             return refused(requested, Errors.UNKNOWN_SERVER_ERROR);
         }
     }

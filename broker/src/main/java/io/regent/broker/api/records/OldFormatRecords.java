@@ -116,7 +116,7 @@ record OldFormatRecords(
                 piece = converted;
                 records().onConverted.accept(converted.records);
             } else if (!piece.equals(converted)) {
-                throw new IOException("The log was rewritten while it was sent: "
+                throw new IOException("The log was rewritten while the response was being sent: "
                         + records().source.stored());
             }
         }

@@ -104,11 +104,11 @@ public final class ProduceHandler implements RequestHandler {
         TransactionalBatches batches = TransactionalBatches.in(accepted);
         CompletableFuture<TransactionVerifier.Verified> verification =
                 verifier.verify(body.transactionalId(), batches.producer(), batches.firstSequences());
-        Consumer<TransactionVerifier.Verified> rest = verified -> {
+        Consumer<TransactionVerifier.Verified> continuation = verified -> {
             if (!request.isConnected()) {
-                // The producer has sent the records again, or given them up. They must not get into its next
+                // The producer has sent the records again, or abandoned them. They must not become part of its next
                 // transaction.
-                request.disconnect("the producer has closed its side while its transaction was being verified");
+                request.disconnect("the producer disconnected while its transaction was being verified");
                 return;
             }
             verified.refused().forEach((partition, error) -> {
@@ -118,9 +118,9 @@ public final class ProduceHandler implements RequestHandler {
             append(request, body, accepted, refused, batches.firstSequences().keySet(), verified.guards());
         };
         if (verification.isDone()) {
-            rest.accept(verification.join());
+            continuation.accept(verification.join());
         } else {
-            request.continueWhen(verification, rest);
+            request.continueWhen(verification, continuation);
         }
     }
 
@@ -151,7 +151,7 @@ public final class ProduceHandler implements RequestHandler {
                     partition,
                     transactional.contains(partition) ? TransactionalBatches.afterVerification(outcome) : outcome));
             if (acks == 0) {
-                answerWithoutResponse(request, outcomes);
+                completeWithoutResponse(request, outcomes);
             } else {
                 request.reply(response(request, outcomes));
             }
@@ -160,13 +160,13 @@ public final class ProduceHandler implements RequestHandler {
         body.clearPartitionRecords();
     }
 
-    private static void answerWithoutResponse(Request request, Map<TopicPartition, PartitionResponse> outcomes) {
+    private static void completeWithoutResponse(Request request, Map<TopicPartition, PartitionResponse> outcomes) {
         outcomes.entrySet().stream()
                 .filter(outcome -> outcome.getValue().error != Errors.NONE)
                 .findAny()
                 .ifPresentOrElse(
-                        failed -> request.disconnect(
-                                "a produce with acks=0 failed: " + failed.getKey() + " " + failed.getValue().error),
+                        failed -> request.disconnect("a Produce request with acks=0 failed: " + failed.getKey() + " "
+                                + failed.getValue().error),
                         request::replyNothing);
     }
 

@@ -34,7 +34,8 @@ record TransactionalBatches(ProducerIdAndEpoch producer, Map<TopicPartition, Int
             }
         });
         if (producers.size() > 1) {
-            throw new InvalidPidMappingException("The transactional records are of several producers: " + producers);
+            throw new InvalidPidMappingException(
+                    "The transactional records belong to more than one producer: " + producers);
         }
         return new TransactionalBatches(
                 producers.stream().findAny().orElse(ProducerIdAndEpoch.NONE), Map.copyOf(firstSequences));
@@ -51,7 +52,7 @@ record TransactionalBatches(ProducerIdAndEpoch producer, Map<TopicPartition, Int
                 : appended;
     }
 
-    /** What a producer is told when its transaction could not be verified. */
+    /** The error that a producer gets when its transaction could not be verified. */
     static PartitionResponse refusal(Errors ofCoordinator, short version) {
         return switch (ofCoordinator) {
             case CONCURRENT_TRANSACTIONS,
@@ -59,10 +60,10 @@ record TransactionalBatches(ProducerIdAndEpoch producer, Map<TopicPartition, Int
                     COORDINATOR_LOAD_IN_PROGRESS,
                     COORDINATOR_NOT_AVAILABLE,
                     NOT_COORDINATOR ->
-                // Of all errors that make every client repeat a batch, this one has no other effect.
+                // All clients retry NOT_ENOUGH_REPLICAS, and it has no side effects.
                 new PartitionResponse(
                         Errors.NOT_ENOUGH_REPLICAS,
-                        "The transaction could not be verified yet: its coordinator answers " + ofCoordinator);
+                        "The transaction could not be verified yet: its coordinator returned " + ofCoordinator);
             case PRODUCER_FENCED -> new PartitionResponse(Errors.INVALID_PRODUCER_EPOCH);
             case TRANSACTION_ABORTABLE ->
                 new PartitionResponse(

@@ -2,13 +2,12 @@ package io.regent.broker.api.routing;
 
 import io.regent.broker.network.Request;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
@@ -26,17 +25,17 @@ public final class Responses {
     }
 
     /**
-     * As {@link #sendWhenDone}, for requests that may get no response. Every failure is answered, Errors included: an
-     * unanswered request blocks its connection for ever.
+     * As {@link #sendWhenDone}, for requests that may get no response. Every failure completes the request, Errors included: a request that
+     * is never completed blocks its connection forever.
      */
-    public static <T> void whenDone(CompletionStage<T> result, Request request, Consumer<? super T> answer) {
+    public static <T> void whenDone(CompletionStage<T> result, Request request, Consumer<? super T> respond) {
         result.whenComplete((value, failure) -> {
             if (failure != null) {
-                request.fail(unwrap(failure));
+                request.fail(Errors.maybeUnwrapException(failure));
                 return;
             }
             try {
-                answer.accept(value);
+                respond.accept(value);
             } catch (Throwable unexpected) {
                 request.fail(unexpected);
             }
@@ -57,17 +56,8 @@ public final class Responses {
         } catch (RuntimeException refused) {
             done = CompletableFuture.failedFuture(refused);
         }
-        return done.handle((unused, failure) -> failure == null ? ApiError.NONE : refusal.apply(unwrap(failure)));
-    }
-
-    /** The cause of a failure, without the exceptions that futures wrap around it. */
-    public static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
+        return done.handle((unused, failure) ->
+                failure == null ? ApiError.NONE : refusal.apply(Errors.maybeUnwrapException(failure)));
     }
 
     /** All operations on a type of resource, as a bit field: without ACLs, everyone is authorized to all of them. */

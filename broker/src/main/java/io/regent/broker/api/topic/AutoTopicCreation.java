@@ -106,11 +106,11 @@ public final class AutoTopicCreation {
                 topics.stream().map(this::newTopic).toList(), false);
         return controller
                 .request(creation, ControllerResponse.TopicsCreated.class)
-                .handle((answer, failure) -> {
+                .handle((responseData, failure) -> {
                     topics.forEach(inProgress::remove);
                     Map<String, Errors> errors = new HashMap<>();
                     if (failure == null) {
-                        answer.topics().forEach(created -> errors.put(created.name(), errorOf(created)));
+                        responseData.topics().forEach(created -> errors.put(created.name(), errorOf(created)));
                     }
                     return errors;
                 });
@@ -142,7 +142,10 @@ public final class AutoTopicCreation {
                     if (failure == null) {
                         response.data().topics().forEach(created -> errors.put(created.name(), errorOf(created)));
                     } else {
-                        LOG.warn("Could not ask the controller to create {}: {}", topics, failure.toString());
+                        LOG.warn(
+                                "The CreateTopics request to the controller failed for {}: {}",
+                                topics,
+                                failure.toString());
                     }
                     return errors;
                 })

@@ -66,11 +66,11 @@ public final class CreatePartitionsHandler implements RequestHandler {
         Responses.sendWhenDone(
                 controller
                         .request(creation, ControllerResponse.PartitionsCreated.class)
-                        .thenCompose(answer -> {
+                        .thenCompose(reply -> {
                             List<TopicPartition> created =
-                                    validateOnly ? List.of() : created(answer, topics.values().stream(), before);
+                                    validateOnly ? List.of() : created(reply, topics.values().stream(), before);
                             return metadata.awaitLeaders(created, body.data().timeoutMs())
-                                    .thenApply(late -> response(answer, late, duplicates));
+                                    .thenApply(late -> response(reply, late, duplicates));
                         }),
                 request,
                 response -> response);
@@ -86,11 +86,9 @@ public final class CreatePartitionsHandler implements RequestHandler {
 
     /** The new partitions only, so that the response does not wait for an existing partition that is offline. */
     private static List<TopicPartition> created(
-            ControllerResponse.PartitionsCreated answer,
-            Stream<CreatePartitionsTopic> topics,
-            MetadataSnapshot before) {
-        return topics.filter(topic -> answer.topics().containsKey(topic.name())
-                        && answer.topics().get(topic.name()).isOk())
+            ControllerResponse.PartitionsCreated reply, Stream<CreatePartitionsTopic> topics, MetadataSnapshot before) {
+        return topics.filter(topic -> reply.topics().containsKey(topic.name())
+                        && reply.topics().get(topic.name()).isOk())
                 .flatMap(topic -> {
                     int known = before.topic(topic.name())
                             .map(TopicMetadata::partitionCount)
@@ -102,10 +100,10 @@ public final class CreatePartitionsHandler implements RequestHandler {
     }
 
     private static CreatePartitionsResponse response(
-            ControllerResponse.PartitionsCreated answer, Set<TopicPartition> late, Set<String> duplicates) {
+            ControllerResponse.PartitionsCreated reply, Set<TopicPartition> late, Set<String> duplicates) {
         Set<String> lateTopics = late.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         List<CreatePartitionsTopicResult> results = new ArrayList<>();
-        answer.topics().forEach((topic, outcome) -> {
+        reply.topics().forEach((topic, outcome) -> {
             if (outcome.isOk() && lateTopics.contains(topic)) {
                 results.add(result(
                         topic,

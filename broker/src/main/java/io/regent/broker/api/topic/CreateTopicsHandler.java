@@ -66,12 +66,12 @@ public final class CreateTopicsHandler implements RequestHandler {
         Responses.sendWhenDone(
                 controller
                         .request(creation, ControllerResponse.TopicsCreated.class)
-                        .thenCompose(answer -> {
+                        .thenCompose(reply -> {
                             long timeoutMs =
                                     creation.validateOnly() ? 0 : body.data().timeoutMs();
-                            return metadata.awaitLeaders(created(answer), timeoutMs)
+                            return metadata.awaitLeaders(created(reply), timeoutMs)
                                     .thenApply(late ->
-                                            response(answer, creation.validateOnly() ? Set.of() : topicsOf(late)));
+                                            response(reply, creation.validateOnly() ? Set.of() : topicsOf(late)));
                         }),
                 request,
                 response -> response);
@@ -101,8 +101,8 @@ public final class CreateTopicsHandler implements RequestHandler {
                 AutoTopicCreation.randomChoices());
     }
 
-    private static List<TopicPartition> created(ControllerResponse.TopicsCreated answer) {
-        return answer.topics().stream()
+    private static List<TopicPartition> created(ControllerResponse.TopicsCreated reply) {
+        return reply.topics().stream()
                 .filter(topic -> topic.outcome().isOk())
                 .flatMap(topic -> IntStream.range(0, topic.assignments().size())
                         .mapToObj(partition -> new TopicPartition(topic.name(), partition)))
@@ -113,10 +113,10 @@ public final class CreateTopicsHandler implements RequestHandler {
         return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     }
 
-    private CreateTopicsResponse response(ControllerResponse.TopicsCreated answer, Set<String> late) {
+    private CreateTopicsResponse response(ControllerResponse.TopicsCreated reply, Set<String> late) {
         CreatableTopicResultCollection results = new CreatableTopicResultCollection();
         SharedEntries<CreatableTopicConfigs> shared = new SharedEntries<>(entries::ofNewTopic);
-        for (CreatedTopic topic : answer.topics()) {
+        for (CreatedTopic topic : reply.topics()) {
             results.add(result(topic, late.contains(topic.name()), shared));
         }
         return new CreateTopicsResponse(new CreateTopicsResponseData().setTopics(results));

@@ -51,15 +51,15 @@ public final class DeleteTopicsHandler implements RequestHandler {
         Responses.sendWhenDone(
                 controller
                         .request(deletion, ControllerResponse.TopicsDeleted.class)
-                        .thenCompose(answer -> {
-                            List<String> deleted = answer.topics().stream()
+                        .thenCompose(reply -> {
+                            List<String> deleted = reply.topics().stream()
                                     .filter(topic -> topic.outcome().isOk())
                                     .map(DeletedTopic::name)
                                     .toList();
                             return metadata.await(
                                             now -> noneOf(deleted, now),
                                             body.data().timeoutMs())
-                                    .thenApply(now -> response(answer, now, body));
+                                    .thenApply(now -> response(reply, now, body));
                         }),
                 request,
                 response -> response);
@@ -87,9 +87,9 @@ public final class DeleteTopicsHandler implements RequestHandler {
     }
 
     private static DeleteTopicsResponse response(
-            ControllerResponse.TopicsDeleted answer, MetadataSnapshot now, DeleteTopicsRequest body) {
+            ControllerResponse.TopicsDeleted reply, MetadataSnapshot now, DeleteTopicsRequest body) {
         DeletableTopicResultCollection results = new DeletableTopicResultCollection();
-        for (DeletedTopic topic : answer.topics()) {
+        for (DeletedTopic topic : reply.topics()) {
             DeletableTopicResult result = new DeletableTopicResult()
                     .setName(topic.name().isEmpty() ? null : topic.name())
                     .setTopicId(ControllerTypes.uuid(topic.id()));

@@ -59,12 +59,12 @@ public final class ElectLeadersHandler implements RequestHandler {
         Responses.sendWhenDone(
                 controller
                         .request(election, ControllerResponse.LeadersElected.class)
-                        .thenCompose(answer -> metadata.await(
-                                        now -> allKnown(answer, election.type(), now),
+                        .thenCompose(reply -> metadata.await(
+                                        now -> allKnown(reply, election.type(), now),
                                         body.data().timeoutMs())
                                 .thenApply(now -> response(
-                                        answer.partitions().keySet(),
-                                        id -> result(id, answer.partitions().get(id), election.type(), now),
+                                        reply.partitions().keySet(),
+                                        id -> result(id, reply.partitions().get(id), election.type(), now),
                                         body.version()))),
                 request,
                 response -> response);
@@ -94,7 +94,7 @@ public final class ElectLeadersHandler implements RequestHandler {
         return switch (data.electionType()) {
             case 0 -> ControllerRequests.ElectionType.PREFERRED;
             case 1 -> ControllerRequests.ElectionType.UNCLEAN;
-            default -> throw new InvalidRequestException("There is no election type " + data.electionType());
+            default -> throw new InvalidRequestException("Unknown election type " + data.electionType());
         };
     }
 
@@ -109,8 +109,8 @@ public final class ElectLeadersHandler implements RequestHandler {
     }
 
     private static boolean allKnown(
-            ControllerResponse.LeadersElected answer, ControllerRequests.ElectionType type, MetadataSnapshot now) {
-        return answer.partitions().entrySet().stream()
+            ControllerResponse.LeadersElected reply, ControllerRequests.ElectionType type, MetadataSnapshot now) {
+        return reply.partitions().entrySet().stream()
                 .filter(result -> result.getValue().isOk())
                 .allMatch(result -> isKnown(result.getKey(), type, now));
     }

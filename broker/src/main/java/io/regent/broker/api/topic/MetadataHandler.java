@@ -82,7 +82,7 @@ public final class MetadataHandler {
         Responses.sendWhenDone(
                 awaitAnnounced(body)
                         .thenCompose(announced -> leaders.awaitFailover(() -> names(body)))
-                        .thenCompose(settled -> answer(request, body)),
+                        .thenCompose(settled -> responseTo(request, body)),
                 request,
                 done -> done);
     }
@@ -109,7 +109,7 @@ public final class MetadataHandler {
                 .toList();
     }
 
-    private CompletableFuture<MetadataResponse> answer(Request request, MetadataRequest body) {
+    private CompletableFuture<MetadataResponse> responseTo(Request request, MetadataRequest body) {
         MetadataSnapshot now = metadata.current();
         MetadataResponses describe = new MetadataResponses(now, request.context().listenerName, body.version());
         List<MetadataResponseTopic> topics = new ArrayList<>();
@@ -127,7 +127,7 @@ public final class MetadataHandler {
         });
     }
 
-    /** Each topic once. A name beside an id does not count. */
+    /** Each topic once. A name is ignored if the entry also has an id. */
     private static List<MetadataRequestTopic> distinct(MetadataRequest body) {
         return body.data().topics().stream()
                 .map(topic -> topic.topicId().equals(Uuid.ZERO_UUID)

@@ -28,7 +28,7 @@ import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.DeleteTopicsResponse;
 
 /**
- * Holds the handler of CreateTopics, CreatePartitions or DeleteTopics to {@code controller_mutation_rate} (KIP-599). It passes on
+ * Limits the handler of CreateTopics, CreatePartitions or DeleteTopics to {@code controller_mutation_rate} (KIP-599). It passes on
  * the topics that the client's quota admits, and adds THROTTLING_QUOTA_EXCEEDED to the response for the others.
  *
  * <p>Any request thread may call it.
@@ -152,18 +152,18 @@ public record MutationQuotaHandler(RequestHandler handler, MetadataCache metadat
                 .orElse(0);
     }
 
-    /** Lets the handler answer another body of the same client. */
+    /** Runs the handler on a different request body for the same client. */
     private <T extends AbstractResponse> CompletableFuture<T> pass(
             Request request, AbstractRequest body, Class<T> type) {
-        Answer answer = new Answer(new CompletableFuture<>());
-        handler.handle(new Request(request.context(), body, answer));
-        return answer.response().thenApply(type::cast);
+        CapturedResponse captured = new CapturedResponse(new CompletableFuture<>());
+        handler.handle(new Request(request.context(), body, captured));
+        return captured.response().thenApply(type::cast);
     }
 
-    private record Answer(CompletableFuture<AbstractResponse> response) implements Request.Responder {
+    private record CapturedResponse(CompletableFuture<AbstractResponse> response) implements Request.Responder {
         @Override
-        public void reply(Request request, AbstractResponse answer) {
-            response.complete(answer);
+        public void reply(Request request, AbstractResponse reply) {
+            response.complete(reply);
         }
 
         @Override

@@ -99,9 +99,9 @@ public final class ReassignmentHandler {
         return targets;
     }
 
-    private static AlterPartitionReassignmentsResponse altered(ControllerResponse.ReassignmentsAltered answer) {
+    private static AlterPartitionReassignmentsResponse altered(ControllerResponse.ReassignmentsAltered reply) {
         Map<String, ReassignableTopicResponse> topics = new TreeMap<>();
-        answer.partitions()
+        reply.partitions()
                 .forEach((partition, outcome) -> topics.computeIfAbsent(
                                 partition.topic(), name -> new ReassignableTopicResponse().setName(name))
                         .partitions()
@@ -127,9 +127,9 @@ public final class ReassignmentHandler {
         });
     }
 
-    private static ListPartitionReassignmentsResponse listed(ControllerResponse.ReassignmentsListed answer) {
+    private static ListPartitionReassignmentsResponse listed(ControllerResponse.ReassignmentsListed reply) {
         Map<String, OngoingTopicReassignment> topics = new TreeMap<>();
-        answer.partitions()
+        reply.partitions()
                 .forEach((partition, assignment) -> topics.computeIfAbsent(
                                 partition.topic(), name -> new OngoingTopicReassignment().setName(name))
                         .partitions()

@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class FencedError {
     private FencedError() {}
 
-    /** Old clients do not know PRODUCER_FENCED, and end after INVALID_PRODUCER_EPOCH. */
+    /** Old clients do not know PRODUCER_FENCED, and treat INVALID_PRODUCER_EPOCH as fatal. */
     static Errors of(Errors error, Request request, short firstVersion) {
         return error == Errors.PRODUCER_FENCED && request.header().apiVersion() < firstVersion
                 ? Errors.INVALID_PRODUCER_EPOCH

@@ -39,7 +39,7 @@ public final class InitProducerIdHandler implements RequestHandler {
         boolean hasId = data.producerId() != RecordBatch.NO_PRODUCER_ID;
         boolean hasEpoch = data.producerEpoch() != RecordBatch.NO_PRODUCER_EPOCH;
         if (hasId != hasEpoch) {
-            throw new InvalidRequestException("A producer id and its epoch come together or not at all");
+            throw new InvalidRequestException("Producer id and producer epoch must be given together");
         }
         if (data.transactionalId() == null) {
             Responses.sendWhenDone(
@@ -57,8 +57,8 @@ public final class InitProducerIdHandler implements RequestHandler {
         Responses.sendWhenDone(
                 transactions.initProducerId(data.transactionalId(), data.transactionTimeoutMs(), expected),
                 request,
-                answer -> new InitProducerIdResponse(answer.setErrorCode(
-                        FencedError.of(Errors.forCode(answer.errorCode()), request, FIRST_WITH_FENCED)
+                responseData -> new InitProducerIdResponse(responseData.setErrorCode(
+                        FencedError.of(Errors.forCode(responseData.errorCode()), request, FIRST_WITH_FENCED)
                                 .code())));
     }
 }

@@ -36,8 +36,8 @@ import org.apache.kafka.common.requests.EndTxnResponse;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
 /**
- * Serves what producers want of their transaction's coordinator: to add partitions, to add a group's offsets, to commit
- * and to abort. Other brokers verify transactions with AddPartitionsToTxn, from version 4 on.
+ * Serves the requests of producers to their transaction coordinator: AddPartitionsToTxn, AddOffsetsToTxn and EndTxn. Other brokers verify
+ * transactions with AddPartitionsToTxn, from version 4 on.
  *
  * <p>Any request thread may call it; the coordinator's thread sends the responses.
  */

@@ -122,7 +122,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler {
         };
     }
 
-    /** Clients before 2.3 fail when they are told that a coordinator loads. */
+    /** Clients before 2.3 fail on COORDINATOR_LOAD_IN_PROGRESS. */
     private static TxnOffsetCommitResponse forVersion(Request request, TxnOffsetCommitResponse response) {
         if (request.header().apiVersion() < FIRST_WITH_LOADING) {
             replace(response.data(), Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.COORDINATOR_NOT_AVAILABLE);

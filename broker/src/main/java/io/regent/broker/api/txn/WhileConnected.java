@@ -4,8 +4,8 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 
 /**
- * Leaves out requests whose connection is closed. Their sender has sent them again on another one, and the producer's
- * next transaction may have begun: the first ones would change it, or end it half-way (KAFKA-19446).
+ * Skips requests whose connection is closed. Their sender has sent them again on another one, and the producer's
+ * next transaction may have begun: the stale requests would change it, or end it prematurely (KAFKA-19446).
  */
 public record WhileConnected(RequestHandler handler) implements RequestHandler {
     @Override
@@ -13,7 +13,7 @@ public record WhileConnected(RequestHandler handler) implements RequestHandler {
         if (request.isConnected()) {
             handler.handle(request);
         } else {
-            request.disconnect("the client has closed its side, and may have sent the request again");
+            request.disconnect("the client has disconnected, and may have sent the request again");
         }
     }
 }

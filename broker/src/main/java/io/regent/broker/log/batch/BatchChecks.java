@@ -56,7 +56,7 @@ public final class BatchChecks {
             summary.add(batch, codecOf(batch));
         }
         if (summary.validBytes == 0 && origin == AppendOrigin.CLIENT) {
-            throw new InvalidRecordException("The records for " + topicPartition + " hold no complete batch");
+            throw new InvalidRecordException("The records for " + topicPartition + " contain no complete batch");
         }
         return summary.toAppendInfo(logStartOffset);
     }
@@ -101,7 +101,7 @@ public final class BatchChecks {
             return batch.compressionType();
         } catch (IllegalArgumentException e) {
             throw new CorruptRecordException(
-                    "A record batch for " + topicPartition + " names an unknown compression codec", e);
+                    "A record batch for " + topicPartition + " uses an unknown compression codec", e);
         }
     }
 

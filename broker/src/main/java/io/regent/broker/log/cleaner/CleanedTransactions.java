@@ -42,7 +42,7 @@ final class CleanedTransactions {
         toCome.addAll(aborted);
     }
 
-    /** Where the aborted transactions go whose records are still there after cleaning. */
+    /** Receives the aborted transactions whose records remain after cleaning. */
     void writeTo(TransactionIndex index) {
         cleanedIndex = Optional.of(index);
     }
@@ -69,7 +69,7 @@ final class CleanedTransactions {
         open(batch.lastOffset());
         Iterator<Record> records = batch.iterator();
         if (!records.hasNext()) {
-            // The marker itself went in an earlier pass; the batch only kept the producer's state.
+            // The marker itself was removed in an earlier pass; the batch only kept the producer's state.
             return true;
         }
         return switch (ControlRecordType.parse(records.next().key())) {

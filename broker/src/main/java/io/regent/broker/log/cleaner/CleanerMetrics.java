@@ -29,7 +29,7 @@ final class CleanerMetrics {
         this.lastRunMs = time.hiResClockMs();
     }
 
-    /** @param uncleanable the logs that the cleaner has given up, as they were then */
+    /** @param uncleanable the logs that the cleaner skips after a failure, as of that failure */
     synchronized void show(
             List<Thread> threads, Collection<String> logDirs, Collection<CleaningCandidate> uncleanable) {
         hide();

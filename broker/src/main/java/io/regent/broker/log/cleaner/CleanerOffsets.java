@@ -69,7 +69,7 @@ final class CleanerOffsets {
         }
     }
 
-    /** Each directory's file is written once, however many of its logs go. */
+    /** Each directory's file is written once, however many of its logs are removed. */
     synchronized void remove(Collection<PartitionLog> gone) {
         for (PartitionLog log : gone) {
             if (offsetsIn(log.logDir()).remove(log.topicPartition()) != null) {
@@ -94,7 +94,10 @@ final class CleanerOffsets {
         try {
             return dir.cleanerOffsets().read();
         } catch (IOException e) {
-            LOG.warn("Unreadable cleaner checkpoint in {}: its logs are cleaned from the start", dir.path(), e);
+            LOG.warn(
+                    "Cannot read the cleaner checkpoint in {}; its logs will be cleaned from the beginning",
+                    dir.path(),
+                    e);
             return new HashMap<>();
         }
     }

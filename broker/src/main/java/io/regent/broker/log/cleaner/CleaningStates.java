@@ -16,7 +16,7 @@ final class CleaningStates {
         private static final long serialVersionUID = 1L;
 
         CleaningAbortedException(TopicPartition topicPartition) {
-            super("Cleaning of " + topicPartition + " was called off");
+            super("Cleaning of " + topicPartition + " was aborted");
         }
     }
 

@@ -159,8 +159,8 @@ public final class LogCleaner {
         try {
             return cleanDue(own);
         } catch (RuntimeException | Error e) {
-            // Without its thread no log of this broker would ever be cleaned again.
-            LOG.error("A round of the cleaner failed; the next one begins after log.cleaner.backoff.ms", e);
+            // The thread must survive, or no log of this broker would be cleaned again.
+            LOG.error("A cleaning round failed; retrying after log.cleaner.backoff.ms", e);
             return false;
         }
     }
@@ -219,7 +219,7 @@ public final class LogCleaner {
             var cleanedTo = offsets.of(log);
             var candidate = log.store()
                     .onDisk(
-                            "measuring the dirty part",
+                            "computing the dirty ratio",
                             () -> CleaningCandidate.of(
                                     log, cleanedTo, environment.time().milliseconds()));
             if (cleanedTo.isPresent() && cleanedTo.getAsLong() != candidate.firstDirty()) {
@@ -229,7 +229,7 @@ public final class LogCleaner {
         } catch (RuntimeException | Error e) {
             LOG.atLevel(isInUse(log) ? Level.WARN : Level.DEBUG)
                     .setCause(e)
-                    .log("Cannot measure how dirty {} is; it is not cleaned now", log);
+                    .log("Cannot compute the dirty ratio of {}; skipping it in this round", log);
             return Optional.empty();
         }
     }
@@ -263,12 +263,15 @@ public final class LogCleaner {
         } catch (IOException | UncheckedIOException | InternalError e) {
             diskFailed(log, e);
         } catch (OutOfMemoryError e) {
-            LOG.error("There was no memory to clean {}; it is tried again", topicPartition, e);
+            LOG.error(
+                    "The cleaner ran out of memory on {} and will retry. Increase the heap or reduce log.cleaner.dedupe.buffer.size",
+                    topicPartition,
+                    e);
         } catch (KafkaStorageException e) {
-            LOG.error("Cleaning {} failed with its log directory", topicPartition, e);
+            LOG.error("Cleaning of {} stopped because its log directory failed", topicPartition, e);
         } catch (RuntimeException | Error e) {
             uncleanable.put(topicPartition, candidate);
-            LOG.error("{} cannot be cleaned, and is left as it is until the next start", topicPartition, e);
+            LOG.error("Cannot clean {}; the cleaner skips it until the broker restarts", topicPartition, e);
         }
         return false;
     }

@@ -81,7 +81,7 @@ final class LogCompaction {
             long cleanedTo = new OffsetMapBuilder(candidate, map, maxEntries, resources.chunks(), checkWanted).build();
             if (cleanedTo <= candidate.firstDirty()) {
                 throw new KafkaException("A single batch at offset " + candidate.firstDirty() + " of "
-                        + log.topicPartition() + " has more keys than log.cleaner.dedupe.buffer.size has room for");
+                        + log.topicPartition() + " has more keys than fit into log.cleaner.dedupe.buffer.size");
             }
             RetentionFilter.Pass pass = new RetentionFilter.Pass(
                     map, resources.nowMs(), config.deleteRetentionMs, candidate.firstUncleanable());
@@ -99,7 +99,7 @@ final class LogCompaction {
                         output);
             }
             LOG.info(
-                    "Cleaned {} up to offset {}: {} bytes became {}",
+                    "Cleaned {} up to offset {}, reducing {} bytes to {}",
                     log.topicPartition(),
                     cleanedTo,
                     sizeBefore,
@@ -129,7 +129,7 @@ final class LogCompaction {
         return new SkimpyOffsetMap((int) Math.min(Integer.MAX_VALUE, bytes));
     }
 
-    /** Tombstones of formats before v2 go by their segment's age. */
+    /** Tombstones of formats before v2 expire by their segment's age. */
     private long legacyHorizonMs() {
         return log.store()
                 .segments()
@@ -226,7 +226,7 @@ final class LogCompaction {
         try {
             destination.append(maxOffset, retained);
         } catch (LogSegmentOffsetOverflowException e) {
-            LOG.info("Segment {} spans too many offsets; it is split and cleaned later", source);
+            LOG.info("Segment {} spans too many offsets; splitting it now and cleaning it later", source);
             log.maintenance().split(source);
             throw new CleaningStates.CleaningAbortedException(log.topicPartition());
         }

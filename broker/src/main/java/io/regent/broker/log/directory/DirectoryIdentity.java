@@ -37,7 +37,7 @@ public final class DirectoryIdentity {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (RuntimeException e) {
-            throw new KafkaException("Cannot understand " + file + ": " + e.getMessage(), e);
+            throw new KafkaException("Cannot parse " + file + ": " + e.getMessage(), e);
         }
     }
 

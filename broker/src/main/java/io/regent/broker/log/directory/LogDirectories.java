@@ -161,7 +161,7 @@ public final class LogDirectories {
             log.close();
             return true;
         } catch (RuntimeException | Error e) {
-            LOG.error("Could not close {}; it will be recovered at the next start", log, e);
+            LOG.error("Failed to close {}; it will be recovered at the next start", log, e);
             return false;
         }
     }

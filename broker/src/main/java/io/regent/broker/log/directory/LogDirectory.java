@@ -61,12 +61,12 @@ public final class LogDirectory {
     static LogDirectory open(File dir) throws IOException {
         Files.createDirectories(dir.toPath());
         if (!dir.isDirectory() || !dir.canRead() || !dir.canWrite()) {
-            throw new IOException(dir + " is not a directory that can be read and written");
+            throw new IOException(dir + " is not a readable and writable directory");
         }
         FileLock lock = new FileLock(new File(dir, LOCK_FILE));
         if (!lock.tryLock()) {
             throw new KafkaException("Log directory " + dir + " is in use: another broker holds " + lock.file()
-                    + ". Stop it, or give this broker other log.dirs.");
+                    + ". Stop that broker, or change log.dirs.");
         }
         return new LogDirectory(dir, lock);
     }
@@ -150,7 +150,7 @@ public final class LogDirectory {
         try {
             return file.read();
         } catch (IOException e) {
-            LOG.warn("Unreadable checkpoint in {}: {}", dir, consequence, e);
+            LOG.warn("Cannot read a checkpoint file in {}; {}", dir, consequence, e);
             return Map.of();
         }
     }

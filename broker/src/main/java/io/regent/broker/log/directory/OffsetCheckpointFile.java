@@ -62,7 +62,7 @@ public final class OffsetCheckpointFile {
                 TopicPartition key = new TopicPartition(words[0], Integer.parseInt(words[1]));
                 return Optional.of(Map.entry(key, Long.parseLong(words[2])));
             } catch (NumberFormatException | IndexOutOfBoundsException e) {
-                LOG.error("No partition and offset in a line of a checkpoint: {}", line);
+                LOG.error("Ignoring a malformed line in a checkpoint file: {}", line);
                 return Optional.of(UNREADABLE);
             }
         }

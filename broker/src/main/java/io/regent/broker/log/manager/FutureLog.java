@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * The copy of a partition's log that is made in another directory of this broker, to take the log's place (KIP-113).
  *
  * <p>Any thread may call it. Its monitor keeps a copying step and a truncation of the partition's log apart, so that
- * nothing is copied that is being cut off. It never takes the place by itself: {@link LogManager#promote} does.
+ * nothing is copied that is being truncated. It never replaces the log by itself: {@link LogManager#promote} does.
  */
 public final class FutureLog {
     private static final Logger LOG = LoggerFactory.getLogger(FutureLog.class);
@@ -49,7 +49,7 @@ public final class FutureLog {
 
     /** The result of a step. */
     public enum Step {
-        /** Something was copied or cut, and more may follow at once. */
+        /** Records were copied or truncated, and more may follow at once. */
         ADVANCED,
         /** The copy holds all that the log held a moment ago. */
         CAUGHT_UP,
@@ -105,7 +105,7 @@ public final class FutureLog {
      * Truncates records that the log does not have: before a restart it may have been truncated while this copy was
      * not. One step of the comparison that followers make with leaders (KIP-279).
      *
-     * @return whether something was cut
+     * @return whether records were truncated
      */
     private boolean align(PartitionLog current) {
         long end = log.logEndOffset();
@@ -118,7 +118,7 @@ public final class FutureLog {
         // records.
         if (epoch.isEmpty() || current.latestEpoch().isEmpty()) {
             boolean longer = end > current.logEndOffset();
-            cutTo(Math.min(end, current.logEndOffset()));
+            truncateCopyTo(Math.min(end, current.logEndOffset()));
             return longer;
         }
         Optional<OffsetAndEpoch> theirs = current.endOffsetForEpoch(epoch.getAsInt());
@@ -133,19 +133,19 @@ public final class FutureLog {
         long ours = log.endOffsetForEpoch(theirs.get().leaderEpoch())
                 .map(OffsetAndEpoch::offset)
                 .orElse(current.logStartOffset());
-        cutTo(Math.min(end, Math.min(ours, theirs.get().offset())));
+        truncateCopyTo(Math.min(end, Math.min(ours, theirs.get().offset())));
         return true;
     }
 
-    private void cutTo(long offset) {
-        if (log.truncateTo(offset) == LogMaintenance.Cut.FLUSHED) {
-            // Before new records come: above a stale recovery point they would not be recovered after a crash.
+    private void truncateCopyTo(long offset) {
+        if (log.truncateTo(offset) == LogMaintenance.Truncated.FLUSHED) {
+            // This precedes new appends: above a stale recovery point they would not be recovered after a crash.
             checkpoint.accept(log.logDir());
         }
     }
 
     private void restartAt(long offset) {
-        LOG.info("The copy of {} in {} begins anew at offset {}", topicPartition(), log.logDir(), offset);
+        LOG.info("The future replica of {} in {} restarts at offset {}", topicPartition(), log.logDir(), offset);
         log.truncateFullyAndStartAt(offset, OptionalLong.empty());
         checkpoint.accept(log.logDir());
     }
@@ -159,10 +159,10 @@ public final class FutureLog {
         truncation.run();
         try {
             if (log.logEndOffset() > offset) {
-                cutTo(offset);
+                truncateCopyTo(offset);
             }
         } catch (KafkaStorageException e) {
-            LOG.error("The copy of {} in {} could not be truncated", topicPartition(), log.logDir(), e);
+            LOG.error("Failed to truncate the future replica of {} in {}", topicPartition(), log.logDir(), e);
         }
     }
 

@@ -55,7 +55,7 @@ final class FutureLogs {
         long start = current.logStartOffset();
         PartitionLog log = environment.onDisk(
                 destination.path(),
-                () -> "creating the copy of " + topicPartition,
+                () -> "creating the future replica of " + topicPartition,
                 () -> LogLoader.open(
                         dir, config, new LogLoader.Checkpoints(true, start, start), environment, current.topicId()));
         FutureLog future = new FutureLog(log, checkpoint);

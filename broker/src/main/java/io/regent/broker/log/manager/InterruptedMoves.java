@@ -13,11 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finishes moves between log directories that a crash cut in two, when the log was renamed for deletion already and its
+ * Finishes moves between log directories that a crash interrupted, when the log was renamed for deletion already and its
  * copy did not have its name yet. Used at start, by one thread, before any log is opened.
  *
- * <p>It takes a copy for complete only beside a log that waits for deletion: a copy alone may be one whose log lies in a
- * directory that is not there.
+ * <p>A copy counts as complete only if its log is marked for deletion: the log of a lone copy may be in a missing directory.
  */
 final class InterruptedMoves {
     private static final Logger LOG = LoggerFactory.getLogger(InterruptedMoves.class);
@@ -26,7 +25,7 @@ final class InterruptedMoves {
     private final Set<TopicPartition> retired = new HashSet<>();
     private final List<File> copies = new ArrayList<>();
 
-    /** @param dirs of logs, in one log directory; their names have been found good */
+    /** @param dirs of logs, in one log directory; their names are already validated */
     void add(List<File> dirs) {
         for (File dir : dirs) {
             if (LogDirNames.isFuture(dir)) {
@@ -39,7 +38,7 @@ final class InterruptedMoves {
         }
     }
 
-    /** The copies that are to be their partitions' logs. */
+    /** The copies that must replace their partitions' logs. */
     List<File> unfinished() {
         return copies.stream()
                 .filter(copy -> {
@@ -52,7 +51,7 @@ final class InterruptedMoves {
     /** Gives a copy its log's name. */
     static void finish(File copy) throws IOException {
         File named = new File(copy.getParentFile(), LogDirNames.of(LogDirNames.parse(copy)));
-        LOG.warn("Finishing the move of {}, which a crash cut short: it becomes {}", copy, named);
+        LOG.warn("Completing a move between log directories that a crash interrupted: renaming {} to {}", copy, named);
         Utils.atomicMoveWithFallback(copy.toPath(), named.toPath());
     }
 }

@@ -33,13 +33,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens all logs found in the log directories at start, several at a time. Used once, by the starting thread. A disk
- * error takes its directory offline and the others go on.
+ * error takes its directory offline and the others continue.
  */
 final class LogDirectoryLoading {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectoryLoading.class);
 
     /**
-     * Directories in which Kafka keeps no log of a broker: the metadata of KRaft, which stays after a migration was given up, and the
+     * Directories in which Kafka keeps no log of a broker: the metadata of KRaft, which stays after an abandoned migration, and the
      * cache of tiered storage.
      */
     private static final Set<String> IGNORED = Set.of("__cluster_metadata-0", "remote-log-index-cache");
@@ -78,7 +78,7 @@ final class LogDirectoryLoading {
             Map<TopicPartition, File> damaged,
             long previousBrokerEpoch) {}
 
-    /** @throws KafkaException when a directory holds what is no log, or two hold the same partition */
+    /** @throws KafkaException when a directory holds something other than logs, or two hold the same partition */
     Found load(List<LogDirectory> directories) {
         finishMoves(directories);
         List<ExecutorService> pools = new ArrayList<>();
@@ -110,7 +110,9 @@ final class LogDirectoryLoading {
         }
         Set<String> incomplete = incompleteLogs();
         if (!incomplete.isEmpty()) {
-            LOG.warn("The logs of {} lack records despite a clean shutdown; this start counts as unclean", incomplete);
+            LOG.warn(
+                    "The logs of {} are missing records despite a clean shutdown; treating the shutdown as unclean",
+                    incomplete);
             return RegistrationMark.UNCLEAN;
         }
         return epoch;
@@ -214,7 +216,7 @@ final class LogDirectoryLoading {
         }
         List<File> dirs =
                 Stream.of(found).filter(dir -> !IGNORED.contains(dir.getName())).toList();
-        // Before anything is opened: a directory that is no log is an operator's mistake, and is reported at once.
+        // Before anything is opened: a directory that is not a log is an operator's mistake, and is reported at once.
         dirs.forEach(LogDirNames::parse);
         return dirs;
     }
@@ -225,10 +227,10 @@ final class LogDirectoryLoading {
         }
         try {
             if (LogDirNames.isDeleted(dir)) {
-                LOG.info("Removing {}, which was deleted before", dir);
+                LOG.info("Removing {}, which was marked for deletion before the restart", dir);
                 Utils.delete(dir);
             } else if (LogDirNames.isStray(dir)) {
-                LOG.warn("Leaving {} alone: it is no current log of a partition", dir);
+                LOG.warn("Ignoring {}: it is not the current log of a partition", dir);
             } else {
                 openUnlessDamaged(directory, dir, snapshot)
                         .ifPresent(LogDirNames.isFuture(dir) ? this::addCopy : this::add);
@@ -237,7 +239,7 @@ final class LogDirectoryLoading {
             failed(directory, e);
         } catch (KafkaStorageException e) {
             // The code that threw this has reported the directory already.
-            LOG.error("Could not open {}", dir, e);
+            LOG.error("Failed to open the log in {}", dir, e);
         }
     }
 
@@ -256,7 +258,10 @@ final class LogDirectoryLoading {
         } catch (KafkaStorageException | UncheckedIOException e) {
             throw e;
         } catch (RuntimeException e) {
-            LOG.error("The log in {} cannot be opened; it stays as it is, and is not served", dir, e);
+            LOG.error(
+                    "Cannot open the log in {}. Its files are left unchanged, and this broker does not serve the partition",
+                    dir,
+                    e);
             if (!LogDirNames.isFuture(dir)) {
                 directory.keep(topicPartition, origin);
                 damaged.put(topicPartition, dir);
@@ -269,7 +274,7 @@ final class LogDirectoryLoading {
         PartitionLog other = loaded.putIfAbsent(log.topicPartition(), log);
         if (other != null) {
             throw new KafkaException("Partition " + log.topicPartition() + " has two logs, " + other.dir() + " and "
-                    + log.dir() + ". Move away the one that is out of date.");
+                    + log.dir() + ". Move the outdated one out of the log directory.");
         }
         LOG.debug("Opened {}", log);
     }
@@ -277,9 +282,9 @@ final class LogDirectoryLoading {
     private void addCopy(PartitionLog log) {
         PartitionLog other = copies.putIfAbsent(log.topicPartition(), log);
         if (other == null) {
-            LOG.info("Found {}, a copy that is not complete", log);
+            LOG.info("Found the incomplete future replica {}", log);
         } else {
-            LOG.warn("Removing {}: {} is a copy of the same log", log.dir(), other.dir());
+            LOG.warn("Removing {}: {} is a future replica of the same partition", log.dir(), other.dir());
             log.delete();
         }
     }
@@ -297,7 +302,7 @@ final class LogDirectoryLoading {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException known
                     ? known
-                    : new KafkaException("Could not open a log", e.getCause());
+                    : new KafkaException("Failed to open a log", e.getCause());
         }
     }
 }

@@ -93,9 +93,9 @@ final class LogHousekeeping {
             try {
                 work.accept(log);
             } catch (KafkaStorageException e) {
-                LOG.debug("Skipped {}", log, e);
+                LOG.debug("Periodic maintenance skipped {}", log, e);
             } catch (RuntimeException | Error e) {
-                LOG.error("Skipped {}", log, e);
+                LOG.error("Periodic maintenance skipped {}", log, e);
             }
         }
     }
@@ -112,17 +112,17 @@ final class LogHousekeeping {
     }
 
     /** Truncates a log. The cleaner forgets what it had cleaned beyond the offset. */
-    LogMaintenance.Cut truncate(PartitionLog log, long offset) {
+    LogMaintenance.Truncated truncate(PartitionLog log, long offset) {
         if (offset >= log.store().active().baseOffset()) {
             // The active segment is never cleaned.
             return log.truncateTo(offset);
         }
-        LogMaintenance.Cut[] cut = new LogMaintenance.Cut[1];
+        LogMaintenance.Truncated[] truncated = new LogMaintenance.Truncated[1];
         cleaner.paused(log.topicPartition(), () -> {
-            cut[0] = log.truncateTo(offset);
+            truncated[0] = log.truncateTo(offset);
             cleaner.truncated(log, log.store().active().baseOffset());
         });
-        return cut[0];
+        return truncated[0];
     }
 
     void truncateFullyAndStartAt(PartitionLog log, long offset, OptionalLong logStartOffset) {
@@ -158,7 +158,7 @@ final class LogHousekeeping {
     }
 
     void checkpointLogStarts(String path) {
-        checkpoint(path, "writing log starts", LogDirectory::checkpointLogStarts);
+        checkpoint(path, "writing log start offsets", LogDirectory::checkpointLogStarts);
     }
 
     @FunctionalInterface
@@ -183,7 +183,7 @@ final class LogHousekeeping {
         checkpointLogStarts(path);
     }
 
-    /** The same soon, for callers that hold up others; once for all that ask meanwhile. */
+    /** Schedules the same checkpoint, for callers that must not block. Calls made meanwhile share one write. */
     void checkpointLater(String path) {
         if (checkpointsDue.add(path)) {
             environment.later(
@@ -206,7 +206,7 @@ final class LogHousekeeping {
         directories.onDisk(dir, what, work);
     }
 
-    /** Renames a log that has left the manager's map, and removes it later. The cleaner is to forget it as well. */
+    /** Renames a log that has left the manager's map, and removes it later. The caller must also remove it from the cleaner. */
     void retireLog(PartitionLog log) {
         try {
             cleaner.paused(log.topicPartition(), log::renameForDeletion);
@@ -282,7 +282,7 @@ final class LogHousekeeping {
             log.delete();
             LOG.info("Removed {}", log.dir());
         } catch (KafkaStorageException e) {
-            LOG.error("Could not remove {}; it will be removed at the next start", log.dir(), e);
+            LOG.error("Failed to remove {}; it will be removed at the next start", log.dir(), e);
         }
     }
 
@@ -300,10 +300,14 @@ final class LogHousekeeping {
     private void failed(String path, LogDirFailureListener listener) {
         Set<TopicPartition> lost = manager.dropLogsOf(path);
         boolean wasLast = directories.drop(path);
-        LOG.error("Log directory {} is offline, and with it {} partitions: {}", path, lost.size(), lost);
+        LOG.error(
+                "Log directory {} is offline. Its {} partitions are unavailable on this broker until it restarts: {}",
+                path,
+                lost.size(),
+                lost);
         runCatchingErrors(path, () -> listener.logDirFailed(path, lost));
         if (wasLast) {
-            LOG.error("No log directory is left");
+            LOG.error("All log directories are offline");
             runCatchingErrors(path, listener::noLogDirLeft);
         }
     }
@@ -312,8 +316,8 @@ final class LogHousekeeping {
         try {
             work.run();
         } catch (RuntimeException | Error e) {
-            // This thread has the next directory's failure to report.
-            LOG.error("The failure of log directory {} was not handled", path, e);
+            // This thread must survive to report the next directory's failure.
+            LOG.error("Error while handling the failure of log directory {}", path, e);
         }
     }
 }

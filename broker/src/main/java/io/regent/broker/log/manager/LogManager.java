@@ -208,11 +208,11 @@ public final class LogManager implements AutoCloseable {
             }
             File unopened = damaged.get(topicPartition);
             if (unopened != null) {
-                throw new KafkaStorageException("The log in " + unopened + " could not be opened at the start");
+                throw new KafkaStorageException("The log in " + unopened + " could not be opened at startup");
             }
             if (!isNew && directories.live().size() < settings.logDirs().size()) {
                 throw new KafkaStorageException("The log of " + topicPartition
-                        + " may lie in a log directory that is offline; it is not created anew");
+                        + " may be in an offline log directory, so it is not created again");
             }
             PartitionLog created = create(topicPartition, topicId);
             placement.forget(topicPartition);
@@ -294,14 +294,14 @@ public final class LogManager implements AutoCloseable {
             offsets.forEach((topicPartition, offset) -> getLog(topicPartition).ifPresent(log -> {
                 futures.truncate(topicPartition, offset, () -> {
                     long start = log.logStartOffset();
-                    if (housekeeping.truncate(log, offset) == LogMaintenance.Cut.FLUSHED) {
+                    if (housekeeping.truncate(log, offset) == LogMaintenance.Truncated.FLUSHED) {
                         touched.add(log.logDir());
                     }
                     checkpointIfStartMovedBack(log, start);
                 });
             }));
         } finally {
-            // Before new records come: above a stale recovery point they would not be recovered after a crash.
+            // This precedes new appends: above a stale recovery point they would not be recovered after a crash.
             touched.forEach(housekeeping::checkpointRecoveryPoints);
         }
     }
@@ -326,7 +326,7 @@ public final class LogManager implements AutoCloseable {
         });
     }
 
-    /** Before new records come: after a crash, the former log start would hide them. */
+    /** This precedes new appends: after a crash, the former log start would hide them. */
     private void checkpointIfStartMovedBack(PartitionLog log, long formerStart) {
         if (log.logStartOffset() < formerStart) {
             housekeeping.checkpointLogStarts(log.logDir());
@@ -334,8 +334,7 @@ public final class LogManager implements AutoCloseable {
     }
 
     /**
-     * Takes logs out of use at once and removes their files after file.delete.delay.ms. Unknown partitions are passed
-     * over.
+     * Takes logs out of use at once and removes their files after file.delete.delay.ms. Unknown partitions are skipped.
      *
      * @throws KafkaStorageException when a disk fails, after all other logs were handled
      */
@@ -375,7 +374,7 @@ public final class LogManager implements AutoCloseable {
     }
 
     /**
-     * Takes a log out of use and keeps its files, in a directory that no start takes for a partition's.
+     * Takes a log out of use and keeps its files, in a directory that is ignored at startup.
      *
      * @return the directory; empty when there is no such log
      * @throws KafkaStorageException when the disk fails
@@ -409,7 +408,7 @@ public final class LogManager implements AutoCloseable {
         }
     }
 
-    /** Applies retention to every log now. @return how many segments went */
+    /** Applies retention to every log now. @return how many segments were deleted */
     public int deleteOldSegments() {
         return housekeeping.deleteOldSegments();
     }

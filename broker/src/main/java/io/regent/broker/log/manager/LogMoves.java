@@ -60,7 +60,7 @@ public final class LogMoves {
     /**
      * Begins to move a log to another directory. A copy in a third directory is abandoned.
      *
-     * @return the copy to be filled; empty when the log lies there already
+     * @return the copy to be filled; empty when the log is already there
      * @throws LogDirNotFoundException when the directory is none of log.dirs
      * @throws KafkaStorageException when it is offline, or another one is, which may hold a copy already
      * @throws ReplicaNotAvailableException when there is no such log
@@ -81,7 +81,7 @@ public final class LogMoves {
             }
             if (directories.live().size() < manager.settings().logDirs().size()) {
                 throw new KafkaStorageException(
-                        "A copy of " + topicPartition + " may lie in a log directory that is offline");
+                        "A future replica of " + topicPartition + " may be in an offline log directory");
             }
             return Optional.of(futures.create(current, destination, current.config()));
         }
@@ -90,7 +90,7 @@ public final class LogMoves {
     private LogDirectory requireLive(String logDir) {
         var known = manager.settings().logDirs();
         if (known.stream().noneMatch(dir -> dir.getAbsolutePath().equals(logDir))) {
-            throw new LogDirNotFoundException("No entry of log.dirs is " + logDir + "; they are " + known);
+            throw new LogDirNotFoundException(logDir + " is not in log.dirs, which are " + known);
         }
         return directories
                 .find(logDir)
@@ -107,7 +107,11 @@ public final class LogMoves {
         if (wantedId.isEmpty()) {
             return copy;
         }
-        LOG.warn("The copy of {} is of topic id {}, not {}", topicPartition, copiedId.get(), wantedId.get());
+        LOG.warn(
+                "The future replica of {} has topic id {} instead of {}",
+                topicPartition,
+                copiedId.get(),
+                wantedId.get());
         drop(topicPartition);
         return Optional.empty();
     }
@@ -121,12 +125,15 @@ public final class LogMoves {
     void drop(TopicPartition topicPartition) {
         synchronized (lock) {
             futures.remove(topicPartition).ifPresent(copy -> {
-                LOG.info("Giving up the copy of {} in {}", topicPartition, copy.logDir());
+                LOG.info("Abandoning the future replica of {} in {}", topicPartition, copy.logDir());
                 try {
                     housekeeping.retireCopy(copy);
                     housekeeping.checkpointLater(copy.logDir());
                 } catch (KafkaStorageException e) {
-                    LOG.error("{} could not be renamed; what the disk still holds is of no use", copy, e);
+                    LOG.error(
+                            "Failed to rename the future replica {} for deletion; its remaining files are unused",
+                            copy,
+                            e);
                 }
             });
         }
@@ -137,7 +144,7 @@ public final class LogMoves {
      * changes the log meanwhile.
      *
      * @param maxBytes of records to be copied still
-     * @return what is the partition's log now; empty when there was more to copy, or the copy was given up
+     * @return what is the partition's log now; empty when there was more to copy, or the copy was abandoned
      * @throws KafkaStorageException when a disk fails
      */
     public Optional<PartitionLog> finish(FutureLog copy, int maxBytes) {

@@ -27,7 +27,7 @@ final class TopicOverrides {
     /**
      * The topic's configuration.
      *
-     * @param former what holds now, if anything: a key that cannot be read keeps the value that it has there
+     * @param former the current configuration, if any: a key that cannot be read keeps the value that it has there
      */
     static LogConfig read(String topic, LogConfig defaults, Properties overrides, Optional<LogConfig> former) {
         Properties wanted = withoutFormatVersion(topic, overrides);
@@ -42,7 +42,7 @@ final class TopicOverrides {
         LogConfig config = LogConfig.fromProps(defaults.originals(), overrides);
         if (overrides.containsKey(TopicConfig.SEGMENT_INDEX_BYTES_CONFIG) && config.maxIndexSize < MIN_INDEX_BYTES) {
             throw new ConfigException(
-                    TopicConfig.SEGMENT_INDEX_BYTES_CONFIG, config.maxIndexSize, "an index entry does not fit");
+                    TopicConfig.SEGMENT_INDEX_BYTES_CONFIG, config.maxIndexSize, "too small for one index entry");
         }
         return config;
     }
@@ -58,17 +58,17 @@ final class TopicOverrides {
                 boolean stays = known.isPresent()
                         && add(good, key, known.get(), defaults).isEmpty();
                 LOG.error(
-                        "Topic {} has an impossible {}, which {}: {}",
+                        "Topic {} has an invalid value for {}, which {}: {}",
                         topic,
                         key,
-                        stays ? "stays at " + known.get() : "counts as not set",
+                        stays ? "stays at " + known.get() : "is ignored",
                         refusal.get());
             }
         }
         return good;
     }
 
-    /** Adds a setting if it is valid, also together with those before. @return why it cannot */
+    /** Adds a setting if it is valid, also together with those before. @return why it is invalid */
     private static Optional<String> add(Properties good, String key, Object value, LogConfig defaults) {
         good.put(key, value);
         try {
@@ -81,7 +81,7 @@ final class TopicOverrides {
     }
 
     /** Records are stored in the newest format, whatever this says, as by Kafka since the inter-broker protocol 3.0. */
-    @SuppressWarnings("deprecation") // Upgraded clusters have it.
+    @SuppressWarnings("deprecation") // Upgraded clusters still have this key.
     private static Properties withoutFormatVersion(String topic, Properties overrides) {
         Properties rest = new Properties();
         rest.putAll(overrides);

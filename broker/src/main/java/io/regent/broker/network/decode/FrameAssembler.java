@@ -9,7 +9,7 @@ import org.apache.kafka.common.network.InvalidReceiveException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Cuts the byte stream of one connection into frames: a size of four bytes, then as many bytes.
+ * Splits the byte stream of one connection into frames: a size of four bytes, then as many bytes.
  *
  * <p>Confined to the connection's event loop. A frame is copied to the heap, so records parsed from it stay valid as
  * long as they are referenced. Until it is complete, its bytes are kept in blocks of at most twice their
@@ -20,7 +20,7 @@ public final class FrameAssembler {
     /** One socket read. Blocks are outside the heap, where those of slow clients would make each collection long. */
     private static final int BLOCK_BYTES = 64 * 1024;
 
-    /** No network cuts a frame into pieces of less. */
+    /** Networks do not split a frame into pieces smaller than this. */
     private static final int TINY_PIECE_BYTES = 64;
     /** A client that writes a small request field by field needs fewer. */
     private static final int MAX_TINY_PIECES = 16;
@@ -128,11 +128,11 @@ public final class FrameAssembler {
             return false;
         }
         if (size <= 0) {
-            throw new InvalidReceiveException("a frame cannot have the size " + size);
+            throw new InvalidReceiveException("invalid frame size " + size);
         }
         if (size > maxFrameBytes) {
             throw new InvalidReceiveException(
-                    "a frame of " + size + " bytes is over socket.request.max.bytes=" + maxFrameBytes);
+                    "a frame of " + size + " bytes exceeds socket.request.max.bytes=" + maxFrameBytes);
         }
         return true;
     }

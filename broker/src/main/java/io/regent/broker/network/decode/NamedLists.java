@@ -44,13 +44,13 @@ final class NamedLists {
         Arrays.sort(sorted);
         for (int i = MAX_REPEATS; i < sorted.length; i++) {
             if (sorted[i] == sorted[i - MAX_REPEATS]) {
-                throw new InvalidRequestException("its " + list + " name the same more than " + MAX_REPEATS + " times");
+                throw new InvalidRequestException("its " + list + " repeat a name more than " + MAX_REPEATS + " times");
             }
         }
         // The table starts with this many slots, and grows once.
         int slots = 2 * hashes.length + 1;
         if (Math.max(steps(hashes, slots), steps(hashes, 2 * slots + 1)) > (long) MAX_STEPS_PER_NAME * hashes.length) {
-            throw new InvalidRequestException("the names of its " + list + " are too much alike");
+            throw new InvalidRequestException("the names of its " + list + " cause too many hash collisions");
         }
     }
 

@@ -35,7 +35,7 @@ public final class RequestSanityCheck {
     /** More entries than a cluster needs get a smaller share of the heap. */
     private static final int HEAP_BYTES_PER_FURTHER_ENTRY = 1024;
 
-    /** Fewer, since all handler threads may parse one at a time. */
+    /** This limit is lower, since all handler threads may parse such a request at once. */
     private static final int MAX_EMPTY_PRODUCE_ENTRIES = 100_000;
 
     /** A Produce may have more if they hold records: a topic and a partition with the smallest batch take twice this. */
@@ -44,7 +44,7 @@ public final class RequestSanityCheck {
     /** Entries are counted in these parts. */
     private static final int PARTS_PER_ENTRY = 16;
 
-    /** The parts that an element of these lists counts. The response has nothing for it, and a broker id is not even an object. */
+    /** The weight of an element of these lists. It adds nothing to the response, and a broker id is not even an object. */
     private static final Map<String, Integer> PARTS_OF_DETAILS =
             Map.of("replicas", 1, "broker_ids", 1, "configs", 4, "configuration_keys", 4, "ops", 4);
 
@@ -105,7 +105,7 @@ public final class RequestSanityCheck {
      *
      * @param heapBytes the limit of the heap
      * @return how many entries they have; 0 where they need not be counted
-     * @throws RuntimeException when there are too many, their names are too much alike, or they cannot be read
+     * @throws RuntimeException when there are too many, their names cause too many hash collisions, or they cannot be read
      */
     public static int checkBody(RequestHeader header, boolean interBrokerListener, ByteBuffer body, long heapBytes) {
         ApiKeys key = header.apiKey();

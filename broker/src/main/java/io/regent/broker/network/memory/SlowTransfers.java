@@ -26,7 +26,7 @@ public final class SlowTransfers {
         void drop(String reason);
     }
 
-    /** Less is not worth counting: about what a connection costs anyway. */
+    /** Smallest transfer that is tracked. A smaller one costs no more than the connection itself. */
     public static final int COUNTED_FROM_BYTES = 4096;
 
     private final long limitBytes;
@@ -45,7 +45,7 @@ public final class SlowTransfers {
         this.limitBytes = limitBytes;
     }
 
-    /** From a third of the limit, large requests are read in turns: side by side they would exceed it, however healthy. */
+    /** Above a third of the limit, large requests are read in turns: read concurrently, even healthy ones would exceed it. */
     public boolean isCrowded() {
         return totalBytes > limitBytes / 3;
     }
@@ -60,7 +60,7 @@ public final class SlowTransfers {
                 drop(
                         oversized,
                         "only one transfer at a time may be larger than " + limitBytes
-                                + " bytes, and a newer one has begun");
+                                + " bytes, and a newer one has started");
             }
             release(holder);
             oversized = holder;
@@ -84,7 +84,7 @@ public final class SlowTransfers {
 
     /**
      * The newest connection among the oldest transfers that fill half of the limit. A healthy client's transfer is young, however large
-     * it is. Where all are equally slow, the older connections finish theirs, and not those that were dropped and came again.
+     * it is. Where all are equally slow, the older connections finish theirs, rather than those that were dropped and have reconnected.
      */
     private Holder nextToDrop() {
         List<Holder> oldest = new ArrayList<>();

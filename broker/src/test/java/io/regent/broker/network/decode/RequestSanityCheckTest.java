@@ -97,7 +97,7 @@ class RequestSanityCheckTest {
     void partitionsWithoutRecordsDoNotEndTheCheck() {
         assertThat(check(ApiKeys.PRODUCE, 3, produce(300, i -> "topic-" + i))).isEqualTo(600);
         assertThatThrownBy(() -> check(ApiKeys.PRODUCE, 3, produce(300, i -> "topic")))
-                .hasMessageContaining("name the same");
+                .hasMessageContaining("repeat a name");
     }
 
     @Test
@@ -141,7 +141,7 @@ class RequestSanityCheckTest {
     @Test
     void namesThatCrowdTheParsersTableAreRefused() {
         int[] hashes = IntStream.range(0, 20_000).map(i -> i / 100).toArray();
-        assertThatThrownBy(() -> NamedLists.check("topics", hashes)).hasMessageContaining("too much alike");
+        assertThatThrownBy(() -> NamedLists.check("topics", hashes)).hasMessageContaining("hash collisions");
     }
 
     @Test

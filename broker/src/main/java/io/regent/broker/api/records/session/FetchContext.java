@@ -21,7 +21,7 @@ public sealed interface FetchContext {
     void forEach(BiConsumer<TopicIdPartition, FetchRequest.PartitionData> action);
 
     /** Builds the response from the data of all partitions, in order; the session records what it sends. */
-    FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> answered);
+    FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData);
 
     /** The response for a client over its quota, instead of {@link #respond}: no partitions, and no new session. */
     default FetchResponse throttled() {
@@ -34,7 +34,7 @@ public sealed interface FetchContext {
         public void forEach(BiConsumer<TopicIdPartition, FetchRequest.PartitionData> action) {}
 
         @Override
-        public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> answered) {
+        public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData) {
             return FetchResponse.of(error, 0, FetchMetadata.INVALID_SESSION_ID, new LinkedHashMap<>());
         }
     }
@@ -47,8 +47,8 @@ public sealed interface FetchContext {
         }
 
         @Override
-        public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> answered) {
-            return FetchResponse.of(Errors.NONE, 0, FetchMetadata.INVALID_SESSION_ID, new LinkedHashMap<>(answered));
+        public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData) {
+            return FetchResponse.of(Errors.NONE, 0, FetchMetadata.INVALID_SESSION_ID, new LinkedHashMap<>(fetchedData));
         }
     }
 
@@ -65,8 +65,8 @@ public sealed interface FetchContext {
         }
 
         @Override
-        public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> answered) {
-            return FetchResponse.of(Errors.NONE, 0, sessions.open(this, answered), new LinkedHashMap<>(answered));
+        public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData) {
+            return FetchResponse.of(Errors.NONE, 0, sessions.open(this, fetchedData), new LinkedHashMap<>(fetchedData));
         }
 
         @Override
@@ -83,8 +83,8 @@ public sealed interface FetchContext {
         }
 
         @Override
-        public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> answered) {
-            return session.respond(requestEpoch, answered);
+        public FetchResponse respond(Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData) {
+            return session.respond(requestEpoch, fetchedData);
         }
     }
 }

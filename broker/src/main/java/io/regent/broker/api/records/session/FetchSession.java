@@ -78,8 +78,8 @@ class FetchSession {
     /** Fills a new session with the partitions of its full fetch, and with what is sent in response. */
     synchronized void open(
             Map<TopicIdPartition, FetchRequest.PartitionData> requested,
-            Map<TopicIdPartition, FetchResponseData.PartitionData> answered) {
-        answered.forEach((partition, data) -> {
+            Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData) {
+        fetchedData.forEach((partition, data) -> {
             CachedPartition cached = new CachedPartition(partition, requested.get(partition));
             cached.updateSent(data);
             add(Key.of(partition), cached);
@@ -134,12 +134,12 @@ class FetchSession {
      * move to the end of the order, so that the others are read first next time.
      */
     synchronized FetchResponse respond(
-            int requestEpoch, Map<TopicIdPartition, FetchResponseData.PartitionData> answered) {
+            int requestEpoch, Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData) {
         if (epoch != FetchMetadata.nextEpoch(requestEpoch)) {
             return FetchResponse.of(Errors.INVALID_FETCH_SESSION_EPOCH, 0, id, new LinkedHashMap<>());
         }
         LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> changed = new LinkedHashMap<>();
-        answered.forEach((partition, data) -> {
+        fetchedData.forEach((partition, data) -> {
             Key key = Key.of(partition);
             CachedPartition cached = partitions.get(key);
             if (cached.updateSent(data)) {

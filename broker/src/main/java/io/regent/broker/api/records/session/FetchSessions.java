@@ -88,11 +88,11 @@ public final class FetchSessions implements AutoCloseable {
     }
 
     /** Opens a session for a full fetch. @return its id, or the invalid id if the cache has no room */
-    int open(FetchContext.Full fetch, Map<TopicIdPartition, FetchResponseData.PartitionData> answered) {
-        Optional<FetchSession> session = answered.isEmpty()
+    int open(FetchContext.Full fetch, Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData) {
+        Optional<FetchSession> session = fetchedData.isEmpty()
                 ? Optional.empty()
-                : add(fetch, FetchSession.usageOf(answered.keySet(), time.hiResClockMs()));
-        session.ifPresent(added -> added.open(fetch.requested(), answered));
+                : add(fetch, FetchSession.usageOf(fetchedData.keySet(), time.hiResClockMs()));
+        session.ifPresent(added -> added.open(fetch.requested(), fetchedData));
         return session.map(added -> added.id).orElse(FetchMetadata.INVALID_SESSION_ID);
     }
 

@@ -4,14 +4,22 @@ import io.regent.broker.time.MonotonicTime;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.network.NetworkReceive;
+import org.apache.kafka.common.network.PlaintextChannelBuilder;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
 /**
@@ -22,6 +30,9 @@ import org.apache.kafka.common.utils.Time;
  * one connection per broker and never retries: after a failure the next request connects again.
  */
 public final class BlockingSender implements AutoCloseable {
+    private static final int CONNECTIONS_NEVER_IDLE = -1;
+    private static final int ONE_IN_FLIGHT = 1;
+
     /** When to abandon a request, apart from the timeout. */
     @FunctionalInterface
     public interface Interruption {
@@ -58,7 +69,41 @@ public final class BlockingSender implements AutoCloseable {
         this.time = new MonotonicTime(source);
         this.timeoutMs = timeoutMs;
         this.metrics = new Metrics(time);
-        this.client = NetworkClients.create(name, listener, timeoutMs, sockets, time, metrics);
+        this.client = newClient(name, listener, sockets);
+    }
+
+    /** Every connection from this broker to another one is made by a client from here. */
+    private NetworkClient newClient(String name, ListenerName listener, SocketSettings sockets) {
+        LogContext logContext = new LogContext("[" + name + "] ");
+        PlaintextChannelBuilder channels = new PlaintextChannelBuilder(listener);
+        channels.configure(Map.of());
+        Selector selector = new Selector(
+                NetworkReceive.UNLIMITED,
+                CONNECTIONS_NEVER_IDLE,
+                metrics,
+                time,
+                name,
+                Map.of(),
+                false,
+                channels,
+                logContext);
+        return new NetworkClient(
+                selector,
+                new ManualMetadataUpdater(),
+                name,
+                ONE_IN_FLIGHT,
+                sockets.reconnectBackoffMs(),
+                sockets.reconnectBackoffMs(),
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                sockets.receiveBufferBytes(),
+                timeoutMs,
+                sockets.setupTimeoutMs(),
+                sockets.setupTimeoutMaxMs(),
+                time,
+                true,
+                new ApiVersions(),
+                logContext,
+                MetadataRecoveryStrategy.NONE);
     }
 
     /**
@@ -84,13 +129,6 @@ public final class BlockingSender implements AutoCloseable {
             throw new IOException("Connection to " + node + " closed before the response arrived");
         }
         return response;
-    }
-
-    /** Like {@link #send}, but returns only the response body. */
-    public <T extends AbstractResponse> T call(
-            Node node, AbstractRequest.Builder<? extends AbstractRequest> request, Class<T> responseType)
-            throws IOException {
-        return responseType.cast(send(node, request, Interruption.NONE).responseBody());
     }
 
     private void connect(Node node, long deadlineMs, Interruption interruption) throws IOException {

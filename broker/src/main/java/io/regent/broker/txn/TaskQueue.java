@@ -1,5 +1,6 @@
 package io.regent.broker.txn;
 
+import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -11,16 +12,12 @@ import org.apache.kafka.common.protocol.Errors;
  * Tasks that the coordinator's thread runs later: after a delay, or when a future completes. Confined to that thread.
  */
 final class TaskQueue {
-    private record Task(long atMs, long sequence, Runnable work) implements Comparable<Task> {
-        @Override
-        public int compareTo(Task other) {
-            return atMs == other.atMs ? Long.compare(sequence, other.sequence) : Long.compare(atMs, other.atMs);
-        }
-    }
+    private record Task(long atMs, long sequence, Runnable work) {}
 
     private final LongSupplier nowMs;
     private final Executor thread;
-    private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(Comparator.comparingLong(Task::atMs).thenComparingLong(Task::sequence));
     private long scheduled;
 
     /**

@@ -146,7 +146,9 @@ final class LeaderEndpoint implements AutoCloseable {
                         ApiKeys.LIST_OFFSETS.latestVersion(), context.brokerId())
                 .setTargetTimes(List.of(
                         new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(query))));
-        ListOffsetsPartitionResponse result = sender.call(node, request, ListOffsetsResponse.class).topics().stream()
+        ListOffsetsResponse response = (ListOffsetsResponse)
+                sender.send(node, request, BlockingSender.Interruption.NONE).responseBody();
+        ListOffsetsPartitionResponse result = response.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .findFirst()
                 .orElseThrow(() -> new IOException(

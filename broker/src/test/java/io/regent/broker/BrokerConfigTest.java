@@ -268,10 +268,10 @@ class BrokerConfigTest {
                 "inter.broker.protocol.version | nine        | inter.broker.protocol.version | nine",
                 "zookeeper.set.acl         | true            | zookeeper.set.acl=true | not supported",
                 "authorizer.class.name     | a.B             | authorizer.class.name=a.B | not supported",
-                "create.topic.policy.class.name | java.lang.String | create.topic.policy | no CreateTopicPolicy",
+                "create.topic.policy.class.name | java.lang.String | create.topic.policy | implement CreateTopicPolicy",
                 "replica.selector.class    | a.B             | replica.selector.class=a.B | no such class",
-                "replica.selector.class    | java.lang.String | replica.selector.class=java.lang.String | no"
-                        + " ReplicaSelector",
+                "replica.selector.class    | java.lang.String | replica.selector.class=java.lang.String | not"
+                        + " implement ReplicaSelector",
                 "max.connections.per.ip.overrides | host      | max.connections.per.ip.overrides=host | host:count",
             })
     void anInvalidValueIsRejectedWithItsKeyAndTheReason(String key, String value, String named, String reason) {

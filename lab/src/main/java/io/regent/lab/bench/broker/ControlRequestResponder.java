@@ -2,7 +2,9 @@ package io.regent.lab.bench.broker;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.StopReplicaResponseData;
 import org.apache.kafka.common.message.StopReplicaResponseData.StopReplicaPartitionError;
@@ -85,9 +87,12 @@ final class ControlRequestResponder {
 
     private static byte[] apiVersions(short version) {
         boolean known = ApiKeys.API_VERSIONS.isVersionSupported(version);
+        // Only what is served: a controller queries the settings and offsets of brokers that offer those requests.
+        Set<ApiKeys> offered =
+                EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.LEADER_AND_ISR, ApiKeys.UPDATE_METADATA, ApiKeys.STOP_REPLICA);
         ApiVersionsResponseData data = new ApiVersionsResponseData()
                 .setErrorCode((known ? Errors.NONE : Errors.UNSUPPORTED_VERSION).code())
-                .setApiKeys(ApiVersionsResponse.collectApis(ApiKeys.zkBrokerApis(), false));
+                .setApiKeys(ApiVersionsResponse.collectApis(offered, false));
         return bytes(data, known ? version : API_VERSIONS_FOR_ALL);
     }
 

@@ -52,12 +52,16 @@ final class TestBed implements AutoCloseable {
         this.catalog = new Catalog(settings.brokers(), settings.capacity());
         catalog.addAll(settings.partitions(), settings.partitionsPerTopic());
         this.client = Sessions.open(nodes.zooKeeperConnect());
-        new ZooKeeperFiller(catalog, client).fill();
-        new ZooKeeperWarmUp(client, nodes.zooKeeperConnect()).run();
-        this.znodeEvents = new ZnodeEventTimes(client);
         for (int id = 1; id <= settings.brokers(); id++) {
             brokers.add(broker(id, ports.get(id - 1), errors));
         }
+        ZooKeeperFiller filler = new ZooKeeperFiller(catalog, client);
+        filler.createCluster();
+        // Before the states are written, as in a running cluster. A broker that registers later counts as restarted.
+        brokers.forEach(BenchBroker::start);
+        filler.createTopics();
+        new ZooKeeperWarmUp(client, nodes.zooKeeperConnect()).run();
+        this.znodeEvents = new ZnodeEventTimes(client);
         this.spare = broker(settings.brokers() + 1, ports.get(settings.brokers()), errors);
         this.cpu = new CpuMeter(nodes);
     }
@@ -66,7 +70,7 @@ final class TestBed implements AutoCloseable {
         return new BenchBroker(id, port, catalog, nodes.zooKeeperConnect(), errors);
     }
 
-    /** Starts a ZooKeeper and fills it. No broker is registered yet, and no controller runs. */
+    /** Starts a ZooKeeper and the brokers, and creates the topics. No controller runs yet. */
     static TestBed open(String name, NodeLauncher launcher, BenchSettings settings, Consumer<String> errors) {
         Nodes nodes = null;
         try {

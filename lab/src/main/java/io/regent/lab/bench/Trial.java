@@ -59,7 +59,6 @@ final class Trial {
             lines.accept(String.format(
                     Locale.ROOT, "ZooKeeper filled in %.1f s", (System.nanoTime() - began) / NANOS_PER_S));
             ZooKeeperBaseline.Times baseline = new ZooKeeperBaseline(bed.catalog(), bed.client()).measure();
-            bed.brokers().forEach(BenchBroker::start);
             Trial trial = new Trial(bed, lines);
             trial.runAll();
             return new Result(name, trial.samples, baseline, trial.processorTimes, Verification.of(bed));

@@ -50,12 +50,16 @@ final class ZooKeeperFiller {
         this.calls = new InFlight(client, WINDOW);
     }
 
-    /** Creates the znodes of all topics of the catalog. */
-    void fill() {
+    /** Creates the znodes of a cluster without topics. */
+    void createCluster() {
         PersistentZnodes.PATHS.forEach(path -> createIfAbsent(path, NO_DATA));
         createIfAbsent(ClusterIdZnode.PATH, ClusterIdZnode.encode("regent-benchmark-0000w"));
         createIfAbsent(
                 FeatureZnode.PATH, FeatureZnode.encode(FinalizedFeatures.none(FinalizedFeatures.CURRENT_FORMAT, true)));
+    }
+
+    /** Creates the znodes of all topics of the catalog. */
+    void createTopics() {
         for (Catalog.Topic topic : catalog.topics()) {
             fill(topic);
         }

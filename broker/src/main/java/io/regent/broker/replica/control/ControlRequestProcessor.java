@@ -237,7 +237,7 @@ final class ControlRequestProcessor {
                     .current()
                     .node(state.leader(), context.settings().interBrokerListener())
                     .or(() -> Optional.ofNullable(liveLeaders.get(state.leader())));
-            if (leader.isEmpty()) {
+            if (leader.isEmpty() && state.leader() >= 0) {
                 LOG.warn("{} cannot follow broker {} yet: its address is not known", partition, state.leader());
             }
             targets.put(

@@ -16,15 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** What follows when brokers start, fail, bounce, move to other endpoints, or lose and regain log directories. Pure. */
-final class BrokerChanges {
-
-    private final ControllerSettings settings;
-    private final Term term;
-
-    BrokerChanges(ControllerSettings settings, Term term) {
-        this.settings = settings;
-        this.term = term;
-    }
+record BrokerChanges(ControllerSettings settings, Term term) {
 
     /** Replaces the set of brokers with the observed one. */
     Decision observed(ClusterImage now, Event.BrokersObserved event) {

@@ -13,15 +13,7 @@ import java.util.Collection;
  * Configurations were changed under {@code /config}: the image learns them, and where unclean elections have become
  * allowed, partitions that wait for a leader get one, as in Kafka. Replicas stop being eligible where {@code min.insync.replicas} falls. Pure.
  */
-final class ConfigUpdates {
-
-    private final ControllerSettings settings;
-    private final Term term;
-
-    ConfigUpdates(ControllerSettings settings, Term term) {
-        this.settings = settings;
-        this.term = term;
-    }
+record ConfigUpdates(ControllerSettings settings, Term term) {
 
     /** Replaces the overrides of these topics. An unknown topic is skipped: its overrides are read with it. */
     Decision topicsObserved(ClusterImage now, Event.TopicConfigsObserved event) {

@@ -19,13 +19,7 @@ import java.util.function.IntPredicate;
  * ControlledShutdown: moves leadership away from a broker, removes it from the ISRs, and stops its replicas. The
  * broker may repeat the request until no partition remains. Pure.
  */
-final class ControlledShutdown {
-
-    private final Term term;
-
-    ControlledShutdown(Term term) {
-        this.term = term;
-    }
+record ControlledShutdown(Term term) {
 
     Decision requested(ClusterImage now, ControllerRequests.Shutdown request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);

@@ -21,15 +21,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Elections on request, and those that bring leaders back to preferred replicas from time to time. Pure. */
-final class Elections {
-
-    private final ControllerSettings settings;
-    private final Term term;
-
-    Elections(ControllerSettings settings, Term term) {
-        this.settings = settings;
-        this.term = term;
-    }
+record Elections(ControllerSettings settings, Term term) {
 
     /** A client requested elections (KIP-183, KIP-460). */
     Decision requested(ClusterImage now, ControllerRequests.ElectLeaders request) {

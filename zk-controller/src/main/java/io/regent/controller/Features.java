@@ -12,15 +12,7 @@ import java.util.Optional;
  * {@code inter.broker.protocol.version} 2.7 on, disabled and without features below. Finalized features stay where
  * versioning was enabled already. An invalid znode is left alone until it is repaired. Pure.
  */
-final class Features {
-
-    private final ControllerSettings settings;
-    private final Term term;
-
-    Features(ControllerSettings settings, Term term) {
-        this.settings = settings;
-        this.term = term;
-    }
+record Features(ControllerSettings settings, Term term) {
 
     static void settleLoaded(DecisionBuilder builder, ClusterImage loaded, ControllerSettings settings) {
         setUp(builder, loaded.features(), settings);

@@ -26,15 +26,7 @@ import java.util.Optional;
  * ZooKeeper-mode controller, and then those that it lacks and KRaft has. An ISR that
  * holds all of a reassignment's target ends it in the same step. Pure.
  */
-final class IsrChangeRequests {
-
-    private final ControllerSettings settings;
-    private final Term term;
-
-    IsrChangeRequests(ControllerSettings settings, Term term) {
-        this.settings = settings;
-        this.term = term;
-    }
+record IsrChangeRequests(ControllerSettings settings, Term term) {
 
     Decision requested(ClusterImage now, ControllerRequests.AlterPartition request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);

@@ -13,17 +13,10 @@ import java.util.OptionalInt;
  *
  * <p>UpdateMetadata names that node among the live brokers, as brokers look up their controller there. A Kafka broker that
  * creates a topic by itself (on a client's first use, or that of the offsets) may place replicas on any broker it knows.
+ *
+ * @param controllerOnlyNode the active controller if it is a controller-only node
  */
-final class MisplacedReplicas {
-
-    private final OptionalInt controllerOnlyNode;
-
-    /**
-     * @param controllerOnlyNode the active controller if it is a controller-only node
-     */
-    MisplacedReplicas(OptionalInt controllerOnlyNode) {
-        this.controllerOnlyNode = controllerOnlyNode;
-    }
+record MisplacedReplicas(OptionalInt controllerOnlyNode) {
 
     /**
      * Changes the assignment of a partition that never had a leader. One that has a state is left alone, as it may have data.

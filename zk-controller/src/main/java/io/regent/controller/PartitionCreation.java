@@ -20,13 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** CreatePartitions: a topic gets more partitions; those that it has stay as they are. Pure. */
-final class PartitionCreation {
-
-    private final Term term;
-
-    PartitionCreation(Term term) {
-        this.term = term;
-    }
+record PartitionCreation(Term term) {
 
     Decision requested(ClusterImage now, ControllerRequests.CreatePartitions request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);

@@ -17,20 +17,13 @@ import java.util.OptionalInt;
  * <p>A block counts as given when {@code /latest_producer_id_block} holds it, which is written from the version that was
  * known: if another controller writes it meanwhile, the term ends, and no two brokers share a block. A lost response wastes
  * a block, which is harmless. Ids that were given out are not given out again where the znode vanishes or falls back.
+ *
+ * @param unregistered the active controller if it is a controller-only node; it needs producer ids for its own clients
  */
-final class ProducerIdBlocks {
+record ProducerIdBlocks(Term term, OptionalInt unregistered) {
 
     /** How many ids a broker gets at a time, as in Kafka. */
     static final int BLOCK_SIZE = 1_000;
-
-    private final Term term;
-    private final OptionalInt unregistered;
-
-    /** @param unregistered the active controller if it is a controller-only node; it needs producer ids for its own clients */
-    ProducerIdBlocks(Term term, OptionalInt unregistered) {
-        this.term = term;
-        this.unregistered = unregistered;
-    }
 
     /** A broker requested a block. */
     Decision requested(ClusterImage now, ControllerRequests.AllocateProducerIds request) {

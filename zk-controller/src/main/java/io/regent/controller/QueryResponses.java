@@ -13,15 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What follows when brokers respond to a {@link BrokerQuery}, or do not in time. Pure. */
-final class QueryResponses {
-
-    private final ControllerSettings settings;
-    private final Term term;
-
-    QueryResponses(ControllerSettings settings, Term term) {
-        this.settings = settings;
-        this.term = term;
-    }
+record QueryResponses(ControllerSettings settings, Term term) {
 
     Decision logEnds(ClusterImage now, Event.LogEndsReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);

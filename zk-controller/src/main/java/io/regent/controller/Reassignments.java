@@ -28,21 +28,13 @@ import java.util.function.Consumer;
  * <p>A reassignment's whole state is in the topic's znode, so a new term can resume it: the replicas are the target, followed by
  * those to be removed. {@link PartitionStateDecider} completes it when all target replicas are in the ISR.
  */
-final class Reassignments {
+record Reassignments(ControllerSettings settings, Term term) {
 
     /** The most bytes of a partition's number and brackets in each of the three parts of a topic's znode. */
     private static final int PARTITION_BYTES = 3 * 14;
 
     /** The most bytes of a broker id and its comma. */
     private static final int ID_BYTES = 11;
-
-    private final ControllerSettings settings;
-    private final Term term;
-
-    Reassignments(ControllerSettings settings, Term term) {
-        this.settings = settings;
-        this.term = term;
-    }
 
     /** A client requested reassignments, or to cancel some. They replace those that run. */
     Decision requested(ClusterImage now, ControllerRequests.AlterReassignments request) {

@@ -12,17 +12,7 @@ import io.regent.metadata.TopicImage;
  * The first step of a term: it decides whatever the former term left undone, or what happened between the two, from what was
  * loaded alone. Pure.
  */
-final class Takeover {
-
-    private final ControllerSettings settings;
-    private final Term term;
-    private final MisplacedReplicas misplacement;
-
-    Takeover(ControllerSettings settings, Term term, MisplacedReplicas misplacement) {
-        this.settings = settings;
-        this.term = term;
-        this.misplacement = misplacement;
-    }
+record Takeover(ControllerSettings settings, Term term, MisplacedReplicas misplacement) {
 
     Decision begin(Event.ClusterLoaded event) {
         ClusterImage loaded = event.history().addTo(event.loaded());

@@ -23,17 +23,7 @@ import java.util.Optional;
  * unknown topic whose name is still being deleted may be the deleted one, unless its id differs; the store sends it again
  * after the deletion.
  */
-final class TopicChanges {
-
-    private final ControllerSettings settings;
-    private final Term term;
-    private final MisplacedReplicas misplacement;
-
-    TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas misplacement) {
-        this.settings = settings;
-        this.term = term;
-        this.misplacement = misplacement;
-    }
+record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas misplacement) {
 
     Decision observed(ClusterImage now, Event.TopicsObserved event) {
         ImageEditor asZooKeeperHolds = now.edit();

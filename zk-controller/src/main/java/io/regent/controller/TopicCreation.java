@@ -24,19 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** CreateTopics: checks each topic as Kafka does, places its replicas, and gives its partitions leaders. Pure. */
-final class TopicCreation {
-
-    private final ControllerSettings settings;
-    private final Term term;
-    private final OptionalInt unregistered;
-
-    /** @param unregistered the active controller if it is a controller-only node: it stores nothing */
-    TopicCreation(ControllerSettings settings, Term term, OptionalInt unregistered) {
-        this.settings = settings;
-        this.term = term;
-        this.unregistered = unregistered;
-    }
+/**
+ * CreateTopics: checks each topic as Kafka does, places its replicas, and gives its partitions leaders. Pure.
+ *
+ * @param unregistered the active controller if it is a controller-only node: it stores nothing
+ */
+record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregistered) {
 
     Decision requested(ClusterImage now, ControllerRequests.CreateTopics request) {
         Map<String, Integer> occurrences = new HashMap<>();

@@ -25,17 +25,9 @@ import java.util.stream.IntStream;
  * <p>A completed deletion stays in the image until its marker is seen gone as well. So a late reading of the markers cannot
  * delete a new topic of the same name.
  */
-final class TopicDeletions {
+record TopicDeletions(ControllerSettings settings, Term term) {
 
     private static final String DISABLED = "Topic deletion is disabled (delete.topic.enable).";
-
-    private final ControllerSettings settings;
-    private final Term term;
-
-    TopicDeletions(ControllerSettings settings, Term term) {
-        this.settings = settings;
-        this.term = term;
-    }
 
     /** A client requested it. A repeated request succeeds. */
     Decision requested(ClusterImage now, ControllerRequests.DeleteTopics request) {

@@ -14,14 +14,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>One thread.
  */
-final class BrokerTrial {
-    private final TestBed bed;
-    private final Samples samples;
-
-    BrokerTrial(TestBed bed, Samples samples) {
-        this.bed = bed;
-        this.samples = samples;
-    }
+record BrokerTrial(TestBed bed, Samples samples) {
 
     /** Measures from the end of the broker's registration, and returns that time ({@link System#nanoTime()}). */
     long kill(BenchBroker victim) {

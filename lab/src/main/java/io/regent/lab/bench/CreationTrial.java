@@ -12,8 +12,7 @@ import java.util.List;
  *
  * <p>One thread.
  */
-final class CreationTrial {
-    private final TestBed bed;
+record CreationTrial(TestBed bed) {
 
     /**
      * How long it took.
@@ -23,10 +22,6 @@ final class CreationTrial {
      *     LeaderAndIsr
      */
     record Times(long responseNanos, long allSentNanos) {}
-
-    CreationTrial(TestBed bed) {
-        this.bed = bed;
-    }
 
     Times create(String name, int partitions) {
         Catalog.Topic topic = bed.catalog().add(name, partitions);

@@ -17,14 +17,7 @@ import org.apache.zookeeper.data.Stat;
  *
  * <p>One thread.
  */
-final class SmallTrials {
-    private final TestBed bed;
-    private final Samples samples;
-
-    SmallTrials(TestBed bed, Samples samples) {
-        this.bed = bed;
-        this.samples = samples;
-    }
+record SmallTrials(TestBed bed, Samples samples) {
 
     /** @param round part of the names of the created topics */
     void run(int round) {

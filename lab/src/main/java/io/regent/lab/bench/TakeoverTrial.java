@@ -16,14 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>One thread.
  */
-final class TakeoverTrial {
-    private final TestBed bed;
-    private final Samples samples;
-
-    TakeoverTrial(TestBed bed, Samples samples) {
-        this.bed = bed;
-        this.samples = samples;
-    }
+record TakeoverTrial(TestBed bed, Samples samples) {
 
     /** Starts a node while there is no controller. Measures from the creation of {@code /controller}. */
     void cold(NodeName node) {

@@ -17,15 +17,12 @@ import org.apache.zookeeper.Op;
  *
  * <p>One thread. Changes only the versions of the states.
  */
-final class ZooKeeperBaseline {
+record ZooKeeperBaseline(Catalog catalog, CuratorFramework client) {
     private static final int BATCH = 500;
     private static final int MULTIS_IN_FLIGHT = 4;
 
     /** ZooKeeper's default limit of queued requests ({@code globalOutstandingLimit}). */
     private static final int READS_IN_FLIGHT = 1_000;
-
-    private final Catalog catalog;
-    private final CuratorFramework client;
 
     /**
      * The measured times in nanoseconds.
@@ -35,11 +32,6 @@ final class ZooKeeperBaseline {
      * @param multiWrites writing a third of the states with multis of {@value #BATCH}, with one version check each
      */
     record Times(long multiReads, long singleReads, long multiWrites) {}
-
-    ZooKeeperBaseline(Catalog catalog, CuratorFramework client) {
-        this.catalog = catalog;
-        this.client = client;
-    }
 
     Times measure() {
         List<String> states = new ArrayList<>(catalog.size());

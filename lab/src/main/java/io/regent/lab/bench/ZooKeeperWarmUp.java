@@ -20,8 +20,10 @@ import org.apache.zookeeper.data.Stat;
  * compile the code for sessions, registrations and elections during the measurements.
  *
  * <p>One thread. Leaves no znode behind.
+ *
+ * @param connect the connect string for further sessions
  */
-final class ZooKeeperWarmUp {
+record ZooKeeperWarmUp(CuratorFramework client, String connect) {
     /** Each round has nine requests; HotSpot's C2 compiles a method after 5,000 calls. */
     private static final int ROUNDS = 1_000;
 
@@ -32,15 +34,6 @@ final class ZooKeeperWarmUp {
     private static final String NODE = ROOT + "/node";
     private static final int ANY_VERSION = -1;
     private static final byte[] DATA = new byte[100];
-
-    private final CuratorFramework client;
-    private final String connect;
-
-    /** @param connect the connect string for further sessions */
-    ZooKeeperWarmUp(CuratorFramework client, String connect) {
-        this.client = client;
-        this.connect = connect;
-    }
 
     void run() {
         ZooKeeperView.call("run the warm-up", () -> {

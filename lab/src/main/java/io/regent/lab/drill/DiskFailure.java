@@ -9,14 +9,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Run once, by the drill's thread.
  */
-final class DiskFailure {
-    private final DrillContext context;
-    private final BrokerAddress victim;
-
-    DiskFailure(DrillContext context, BrokerAddress victim) {
-        this.context = context;
-        this.victim = victim;
-    }
+record DiskFailure(DrillContext context, BrokerAddress victim) {
 
     /** Returns whether all partitions accepted writes again in time. */
     boolean run() {

@@ -280,10 +280,5 @@ public final class Drill {
         public long consumed() {
             return consumer.distinct();
         }
-
-        @Override
-        public String lastError() {
-            return load.lastError();
-        }
     }
 }

@@ -44,7 +44,5 @@ interface DrillView extends AutoCloseable {
         WriteLedger ledger();
 
         long consumed();
-
-        String lastError();
     }
 }

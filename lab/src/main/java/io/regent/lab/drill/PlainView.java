@@ -12,12 +12,7 @@ import java.io.PrintWriter;
  *
  * <p>As {@link DrillView} says.
  */
-final class PlainView implements DrillView {
-    private final PrintWriter out;
-
-    PlainView(PrintWriter out) {
-        this.out = out;
-    }
+record PlainView(PrintWriter out) implements DrillView {
 
     @Override
     public void println(String line) {

@@ -9,14 +9,7 @@ import io.regent.lab.drill.observe.ControllerWatch;
  *
  * <p>Any thread.
  */
-final class TermMarks implements ControllerWatch.Listener {
-    private final FailoverTimeline timeline;
-    private final ActiveController before;
-
-    TermMarks(FailoverTimeline timeline, ActiveController before) {
-        this.timeline = timeline;
-        this.before = before;
-    }
+record TermMarks(FailoverTimeline timeline, ActiveController before) implements ControllerWatch.Listener {
 
     @Override
     public void gone(long nanos) {

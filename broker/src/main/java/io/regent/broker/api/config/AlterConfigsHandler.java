@@ -35,18 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any request thread may call it; each resource is altered on its own and gets its own error.
  */
-public final class AlterConfigsHandler {
+public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, LoggerAlterations loggers) {
     private static final Logger LOG = LoggerFactory.getLogger(AlterConfigsHandler.class);
-
-    private final int brokerId;
-    private final ConfigAlterations alterations;
-    private final LoggerAlterations loggers;
-
-    public AlterConfigsHandler(int brokerId, ConfigAlterations alterations, LoggerAlterations loggers) {
-        this.brokerId = brokerId;
-        this.alterations = alterations;
-        this.loggers = loggers;
-    }
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, this::incremental)

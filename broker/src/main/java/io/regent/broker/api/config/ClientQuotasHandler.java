@@ -34,16 +34,10 @@ import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
  *
  * <p>Any request thread may call it; each entity is altered on its own and gets its own error.
  */
-public final class ClientQuotasHandler {
+public record ClientQuotasHandler(ConfigStore store) {
     private static final List<EntityType> TYPES = List.of(EntityType.USERS, EntityType.CLIENTS, EntityType.IPS);
     /** How far a value may be from an integer and still be accepted as one, as in Kafka. */
     private static final double EPSILON = 1e-6;
-
-    private final ConfigStore store;
-
-    public ClientQuotasHandler(ConfigStore store) {
-        this.store = store;
-    }
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.DESCRIBE_CLIENT_QUOTAS, this::describe)

@@ -25,28 +25,13 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * <p>Any thread may call it; no call blocks. As in Kafka's ZooKeeper mode, each broker writes changes to ZooKeeper
  * itself.
  */
-public final class ConfigAlterations {
-    private final int brokerId;
-    private final MetadataCache metadata;
-    private final ConfigStore store;
-    private final DynamicConfig config;
-    private final TopicConfigs topics;
-    private final Policies policies;
-
-    public ConfigAlterations(
-            int brokerId,
-            MetadataCache metadata,
-            ConfigStore store,
-            DynamicConfig config,
-            TopicConfigs topics,
-            Policies policies) {
-        this.brokerId = brokerId;
-        this.metadata = metadata;
-        this.store = store;
-        this.config = config;
-        this.topics = topics;
-        this.policies = policies;
-    }
+public record ConfigAlterations(
+        int brokerId,
+        MetadataCache metadata,
+        ConfigStore store,
+        DynamicConfig config,
+        TopicConfigs topics,
+        Policies policies) {
 
     /** What a request wants for one resource. */
     interface Alteration {

@@ -33,23 +33,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any request thread may call it; a topic's overrides are read from ZooKeeper without blocking the thread.
  */
-public final class DescribeConfigsHandler implements RequestHandler {
+public record DescribeConfigsHandler(
+        int brokerId, MetadataCache metadata, ConfigStore store, ConfigEntries entries, BrokerLoggers loggers)
+        implements RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(DescribeConfigsHandler.class);
-
-    private final int brokerId;
-    private final MetadataCache metadata;
-    private final ConfigStore store;
-    private final ConfigEntries entries;
-    private final BrokerLoggers loggers;
-
-    public DescribeConfigsHandler(
-            int brokerId, MetadataCache metadata, ConfigStore store, ConfigEntries entries, BrokerLoggers loggers) {
-        this.brokerId = brokerId;
-        this.metadata = metadata;
-        this.store = store;
-        this.entries = entries;
-        this.loggers = loggers;
-    }
 
     @Override
     public void handle(Request request) {

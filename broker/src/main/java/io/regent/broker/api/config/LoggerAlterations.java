@@ -12,14 +12,8 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  *
  * <p>Any thread may call it.
  */
-public final class LoggerAlterations {
+public record LoggerAlterations(BrokerLoggers loggers) {
     private static final Set<String> LEVELS = new TreeSet<>(LogLevelConfig.VALID_LOG_LEVELS);
-
-    private final BrokerLoggers loggers;
-
-    public LoggerAlterations(BrokerLoggers loggers) {
-        this.loggers = loggers;
-    }
 
     /**
      * Checks all operations, then applies them.

@@ -42,14 +42,8 @@ import org.apache.kafka.common.utils.Sanitizer;
  *
  * <p>Any request thread may call it; each user is altered on its own and gets its own error.
  */
-public final class ScramCredentialsHandler {
+public record ScramCredentialsHandler(ConfigStore store) {
     private static final int MAX_ITERATIONS = 16_384;
-
-    private final ConfigStore store;
-
-    public ScramCredentialsHandler(ConfigStore store) {
-        this.store = store;
-    }
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, this::describe)

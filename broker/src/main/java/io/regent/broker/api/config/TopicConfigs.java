@@ -15,14 +15,10 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * Validates topic overrides, and resolves them with this broker's defaults.
  *
  * <p>Any thread may call it. It does no IO; callers pass the overrides.
+ *
+ * @param settings returns the current settings, since defaults can change at run time
  */
-public final class TopicConfigs {
-    private final Supplier<LogManagerSettings> settings;
-
-    /** @param settings returns the current settings, since defaults can change at run time */
-    public TopicConfigs(Supplier<LogManagerSettings> settings) {
-        this.settings = settings;
-    }
+public record TopicConfigs(Supplier<LogManagerSettings> settings) {
 
     /** @throws ConfigException when an override is not valid */
     public LogConfig resolve(Map<String, String> overrides) {

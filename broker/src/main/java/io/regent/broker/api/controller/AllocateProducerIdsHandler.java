@@ -17,14 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any request thread may call it; the response is sent when the reservation is durable.
  */
-public final class AllocateProducerIdsHandler implements RequestHandler {
+public record AllocateProducerIdsHandler(LocalController controller) implements RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(AllocateProducerIdsHandler.class);
-
-    private final LocalController controller;
-
-    public AllocateProducerIdsHandler(LocalController controller) {
-        this.controller = controller;
-    }
 
     @Override
     public void handle(Request request) {

@@ -24,15 +24,9 @@ import org.apache.kafka.common.requests.AlterPartitionResponse;
  *
  * <p>Any request thread may call it; the response is sent when the new state is durable.
  */
-public final class AlterPartitionHandler implements RequestHandler {
+public record AlterPartitionHandler(LocalController controller) implements RequestHandler {
     private static final short FIRST_WITH_TOPIC_IDS = 2;
     private static final short FIRST_WITH_BROKER_EPOCHS = 3;
-
-    private final LocalController controller;
-
-    public AlterPartitionHandler(LocalController controller) {
-        this.controller = controller;
-    }
 
     @Override
     public void handle(Request request) {

@@ -15,12 +15,7 @@ import org.apache.kafka.common.requests.UpdateMetadataRequest;
  * <p>Called by request threads. Requests of one connection are applied in order, including those that wait until
  * ZooKeeper confirms their controller epoch.
  */
-public final class ControlRequestHandler {
-    private final ReplicaManager replicas;
-
-    public ControlRequestHandler(ReplicaManager replicas) {
-        this.replicas = replicas;
-    }
+public record ControlRequestHandler(ReplicaManager replicas) {
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.LEADER_AND_ISR, this::leaderAndIsr)

@@ -17,12 +17,7 @@ import org.apache.kafka.common.requests.ControlledShutdownResponse;
  *
  * <p>Any request thread may call it.
  */
-public final class ControlledShutdownHandler implements RequestHandler {
-    private final LocalController controller;
-
-    public ControlledShutdownHandler(LocalController controller) {
-        this.controller = controller;
-    }
+public record ControlledShutdownHandler(LocalController controller) implements RequestHandler {
 
     @Override
     public void handle(Request request) {

@@ -12,17 +12,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * <p>Any request thread may call it. It never responds with metadata of an earlier term.
  */
-public final class ControllerOnlyHandler implements RequestHandler {
+public record ControllerOnlyHandler(RequestHandler inner, LocalController controller) implements RequestHandler {
     /** Always served. UpdateMetadata comes from this node's own controller as soon as it is active. */
     private static final Set<ApiKeys> ALWAYS = EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.UPDATE_METADATA);
-
-    private final RequestHandler inner;
-    private final LocalController controller;
-
-    public ControllerOnlyHandler(RequestHandler inner, LocalController controller) {
-        this.inner = inner;
-        this.controller = controller;
-    }
 
     @Override
     public void handle(Request request) {

@@ -27,25 +27,11 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
  *
  * <p>Any request thread may call it. Requests for coordinators of share groups get an error.
  */
-public final class FindCoordinatorHandler implements RequestHandler {
+public record FindCoordinatorHandler(
+        GroupRequests groups, TransactionRequests transactions, MetadataCache metadata, AutoTopicCreation creation)
+        implements RequestHandler {
     private static final short FIRST_WITH_BATCHES = 4;
     private static final short FIRST_WITH_SHARE_GROUPS = 6;
-
-    private final GroupRequests groups;
-    private final TransactionRequests transactions;
-    private final MetadataCache metadata;
-    private final AutoTopicCreation creation;
-
-    public FindCoordinatorHandler(
-            GroupRequests groups,
-            TransactionRequests transactions,
-            MetadataCache metadata,
-            AutoTopicCreation creation) {
-        this.groups = groups;
-        this.transactions = transactions;
-        this.metadata = metadata;
-        this.creation = creation;
-    }
 
     @Override
     public void handle(Request request) {

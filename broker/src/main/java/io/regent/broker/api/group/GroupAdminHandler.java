@@ -23,12 +23,7 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * <p>Any request thread may call it; the coordinator's threads send the responses.
  */
-public final class GroupAdminHandler {
-    private final GroupRequests groups;
-
-    public GroupAdminHandler(GroupRequests groups) {
-        this.groups = groups;
-    }
+public record GroupAdminHandler(GroupRequests groups) {
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.DESCRIBE_GROUPS, this::describe)

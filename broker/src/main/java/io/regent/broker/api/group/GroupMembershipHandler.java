@@ -20,12 +20,7 @@ import org.apache.kafka.common.requests.SyncGroupResponse;
  *
  * <p>Any request thread may call it; the coordinator's threads send the responses.
  */
-public final class GroupMembershipHandler {
-    private final GroupRequests groups;
-
-    public GroupMembershipHandler(GroupRequests groups) {
-        this.groups = groups;
-    }
+public record GroupMembershipHandler(GroupRequests groups) {
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.JOIN_GROUP, this::join)

@@ -37,18 +37,8 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
  * <p>Any request thread may call it; the response to a commit is sent once it is replicated. Version 0 of OffsetCommit and
  * OffsetFetch is served by {@link ZooKeeperOffsetsHandler}.
  */
-public final class GroupOffsetsHandler {
+public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler old, MetadataCache metadata) {
     private static final short FIRST_FETCH_WITH_GROUP_ERROR = 2;
-
-    private final GroupRequests groups;
-    private final ZooKeeperOffsetsHandler old;
-    private final MetadataCache metadata;
-
-    public GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler old, MetadataCache metadata) {
-        this.groups = groups;
-        this.old = old;
-        this.metadata = metadata;
-    }
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.OFFSET_COMMIT, byVersion(old::commit, this::commit))

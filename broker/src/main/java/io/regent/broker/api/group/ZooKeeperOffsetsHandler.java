@@ -24,23 +24,13 @@ import org.apache.kafka.common.requests.OffsetFetchResponse.PartitionData;
  * Serves version 0 of OffsetCommit and OffsetFetch, which keeps offsets in ZooKeeper and can be sent to any broker.
  *
  * <p>Any request thread may call it; the thread that completes the ZooKeeper call sends the response.
+ *
+ * @param maxMetadataLength offset.metadata.max.bytes, which Kafka counts in characters
  */
-public final class ZooKeeperOffsetsHandler {
-    private final ZooKeeperOffsets offsets;
-    private final GroupRequests groups;
-    private final MetadataCache metadata;
-    private final int maxMetadataLength;
+public record ZooKeeperOffsetsHandler(
+        ZooKeeperOffsets offsets, GroupRequests groups, MetadataCache metadata, int maxMetadataLength) {
 
     private record Outcome<T>(TopicPartition partition, T value) {}
-
-    /** @param maxMetadataLength offset.metadata.max.bytes, which Kafka counts in characters */
-    public ZooKeeperOffsetsHandler(
-            ZooKeeperOffsets offsets, GroupRequests groups, MetadataCache metadata, int maxMetadataLength) {
-        this.offsets = offsets;
-        this.groups = groups;
-        this.metadata = metadata;
-        this.maxMetadataLength = maxMetadataLength;
-    }
 
     void commit(Request request) {
         OffsetCommitRequest body = request.body(OffsetCommitRequest.class);

@@ -18,12 +18,7 @@ import org.apache.kafka.common.requests.AlterReplicaLogDirsResponse;
  *
  * <p>Any request thread may call it.
  */
-public final class AlterReplicaLogDirsHandler implements RequestHandler {
-    private final LogDirMover mover;
-
-    public AlterReplicaLogDirsHandler(LogDirMover mover) {
-        this.mover = mover;
-    }
+public record AlterReplicaLogDirsHandler(LogDirMover mover) implements RequestHandler {
 
     @Override
     public void handle(Request request) {

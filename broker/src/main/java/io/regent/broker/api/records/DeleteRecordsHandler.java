@@ -22,14 +22,7 @@ import org.apache.kafka.common.requests.DeleteRecordsResponse;
  *
  * <p>Any request thread may call it.
  */
-public final class DeleteRecordsHandler implements RequestHandler {
-    private final RecordDeletion deletion;
-    private final MetadataCache metadata;
-
-    public DeleteRecordsHandler(RecordDeletion deletion, MetadataCache metadata) {
-        this.deletion = deletion;
-        this.metadata = metadata;
-    }
+public record DeleteRecordsHandler(RecordDeletion deletion, MetadataCache metadata) implements RequestHandler {
 
     @Override
     public void handle(Request request) {

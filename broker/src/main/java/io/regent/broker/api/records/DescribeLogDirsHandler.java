@@ -28,12 +28,7 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
  *
  * <p>Any request thread may call it.
  */
-public final class DescribeLogDirsHandler implements RequestHandler {
-    private final LogManager logs;
-
-    public DescribeLogDirsHandler(LogManager logs) {
-        this.logs = logs;
-    }
+public record DescribeLogDirsHandler(LogManager logs) implements RequestHandler {
 
     @Override
     public void handle(Request request) {

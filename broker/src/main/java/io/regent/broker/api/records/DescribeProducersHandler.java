@@ -23,14 +23,8 @@ import org.apache.kafka.storage.internals.log.ProducerStateEntry;
  *
  * <p>Any request thread may call it.
  */
-public final class DescribeProducersHandler implements RequestHandler {
+public record DescribeProducersHandler(PartitionRegistry partitions) implements RequestHandler {
     private static final int NO_OFFSET = -1;
-
-    private final PartitionRegistry partitions;
-
-    public DescribeProducersHandler(PartitionRegistry partitions) {
-        this.partitions = partitions;
-    }
 
     @Override
     public void handle(Request request) {

@@ -31,34 +31,21 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Called by the thread that builds the response. That converts only the first batch of each partition, to learn its
  * size, and keeps none: {@link OldFormatRecords} are converted while they are sent.
+ *
+ * @param configOf empty for a partition that has no log here
+ * @param traffic counts the converted records
+ * @param converters the threads that convert while responses are sent; a connection has one task at most
  */
-final class DownConversion {
+record DownConversion(
+        Function<TopicPartition, Optional<LogConfig>> configOf,
+        TopicTraffic traffic,
+        Executor converters,
+        PieceCache cache) {
     private static final Logger LOG = LoggerFactory.getLogger(DownConversion.class);
 
     private static final short LAST_WITH_FORMAT_0 = 1;
     private static final short LAST_WITH_FORMAT_1 = 3;
     private static final short FIRST_WITH_ZSTD = 10;
-
-    private final Function<TopicPartition, Optional<LogConfig>> configOf;
-    private final TopicTraffic traffic;
-    private final Executor converters;
-    private final PieceCache cache;
-
-    /**
-     * @param configOf empty for a partition that has no log here
-     * @param traffic counts the converted records
-     * @param converters the threads that convert while responses are sent; a connection has one task at most
-     */
-    DownConversion(
-            Function<TopicPartition, Optional<LogConfig>> configOf,
-            TopicTraffic traffic,
-            Executor converters,
-            PieceCache cache) {
-        this.configOf = configOf;
-        this.traffic = traffic;
-        this.converters = converters;
-        this.cache = cache;
-    }
 
     /** @param maxBytes of the converted records together; only the first batch of the response may exceed it */
     void adapt(

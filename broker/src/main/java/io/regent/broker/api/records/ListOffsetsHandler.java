@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any request thread may call it; it responds at once.
  */
-public final class ListOffsetsHandler implements RequestHandler {
+public record ListOffsetsHandler(OffsetQueries queries) implements RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ListOffsetsHandler.class);
 
     /** The first version that supports each of the special timestamps (KIP-734, KIP-405). */
@@ -40,12 +40,6 @@ public final class ListOffsetsHandler implements RequestHandler {
 
     private static final short FIRST_WITH_LEADER_EPOCH = 4;
     private static final short FIRST_WITH_OFFSET_NOT_AVAILABLE = 5;
-
-    private final OffsetQueries queries;
-
-    public ListOffsetsHandler(OffsetQueries queries) {
-        this.queries = queries;
-    }
 
     @Override
     public void handle(Request request) {

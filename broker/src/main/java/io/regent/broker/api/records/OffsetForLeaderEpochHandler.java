@@ -21,12 +21,7 @@ import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
  *
  * <p>Any request thread may call it; it responds at once.
  */
-public final class OffsetForLeaderEpochHandler implements RequestHandler {
-    private final OffsetQueries offsets;
-
-    public OffsetForLeaderEpochHandler(OffsetQueries offsets) {
-        this.offsets = offsets;
-    }
+public record OffsetForLeaderEpochHandler(OffsetQueries offsets) implements RequestHandler {
 
     @Override
     public void handle(Request request) {

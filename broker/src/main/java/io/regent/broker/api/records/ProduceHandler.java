@@ -39,21 +39,12 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * connection, since such a producer reads no response. The first records of a transaction in a partition wait until the
  * transaction's coordinator has confirmed it.
  */
-public final class ProduceHandler implements RequestHandler {
+public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, TransactionVerifier verifier)
+        implements RequestHandler {
     /** The client id with which administration tools may write to internal topics. */
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
     private static final short FIRST_WITH_CURRENT_LEADER = 10;
-
-    private final ReplicaManager replicas;
-    private final MetadataCache metadata;
-    private final TransactionVerifier verifier;
-
-    public ProduceHandler(ReplicaManager replicas, MetadataCache metadata, TransactionVerifier verifier) {
-        this.replicas = replicas;
-        this.metadata = metadata;
-        this.verifier = verifier;
-    }
 
     @Override
     public void handle(Request request) {

@@ -13,16 +13,12 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.record.BrokerCompressionType;
 
-/** Partition count, replication factor and configuration of automatically created topics. Immutable. */
-public final class AutoCreatedTopics {
-    private final AbstractConfig config;
-    private final Properties groupTopicConfigs;
-
-    /** @param groupTopicConfigs the overrides of {@code __consumer_offsets} */
-    public AutoCreatedTopics(AbstractConfig config, Properties groupTopicConfigs) {
-        this.config = config;
-        this.groupTopicConfigs = groupTopicConfigs;
-    }
+/**
+ * Partition count, replication factor and configuration of automatically created topics. Immutable.
+ *
+ * @param groupTopicConfigs the overrides of {@code __consumer_offsets}
+ */
+public record AutoCreatedTopics(AbstractConfig config, Properties groupTopicConfigs) {
 
     /** The topic to create. The internal topics get the settings that their coordinators need. */
     CreatableTopic of(String name) {

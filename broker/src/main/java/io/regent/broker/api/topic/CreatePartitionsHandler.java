@@ -35,14 +35,7 @@ import org.apache.kafka.common.requests.CreatePartitionsResponse;
  *
  * <p>Any request thread may call it.
  */
-public final class CreatePartitionsHandler implements RequestHandler {
-    private final LocalController controller;
-    private final MetadataCache metadata;
-
-    public CreatePartitionsHandler(LocalController controller, MetadataCache metadata) {
-        this.controller = controller;
-        this.metadata = metadata;
-    }
+public record CreatePartitionsHandler(LocalController controller, MetadataCache metadata) implements RequestHandler {
 
     @Override
     public void handle(Request request) {

@@ -41,19 +41,9 @@ import org.apache.kafka.common.requests.CreateTopicsResponse;
  *
  * <p>Any request thread may call it. REQUEST_TIMED_OUT means that the topic exists, but not all its leaders are known.
  */
-public final class CreateTopicsHandler implements RequestHandler {
-    private final LocalController controller;
-    private final MetadataCache metadata;
-    private final TopicConfigs configs;
-    private final ConfigEntries entries;
-
-    public CreateTopicsHandler(
-            LocalController controller, MetadataCache metadata, TopicConfigs configs, ConfigEntries entries) {
-        this.controller = controller;
-        this.metadata = metadata;
-        this.configs = configs;
-        this.entries = entries;
-    }
+public record CreateTopicsHandler(
+        LocalController controller, MetadataCache metadata, TopicConfigs configs, ConfigEntries entries)
+        implements RequestHandler {
 
     @Override
     public void handle(Request request) {

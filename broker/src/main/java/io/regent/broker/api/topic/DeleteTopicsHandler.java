@@ -28,17 +28,9 @@ import org.apache.kafka.common.requests.DeleteTopicsResponse;
  *
  * <p>Any request thread may call it. The replicas' files are deleted after the response.
  */
-public final class DeleteTopicsHandler implements RequestHandler {
+public record DeleteTopicsHandler(LocalController controller, MetadataCache metadata) implements RequestHandler {
     /** Older clients do not know TOPIC_DELETION_DISABLED. */
     private static final short FIRST_WITH_DELETION_DISABLED = 3;
-
-    private final LocalController controller;
-    private final MetadataCache metadata;
-
-    public DeleteTopicsHandler(LocalController controller, MetadataCache metadata) {
-        this.controller = controller;
-        this.metadata = metadata;
-    }
 
     @Override
     public void handle(Request request) {

@@ -37,14 +37,7 @@ import org.apache.kafka.common.requests.ElectLeadersResponse;
  *
  * <p>Any request thread may call it.
  */
-public final class ElectLeadersHandler implements RequestHandler {
-    private final LocalController controller;
-    private final MetadataCache metadata;
-
-    public ElectLeadersHandler(LocalController controller, MetadataCache metadata) {
-        this.controller = controller;
-        this.metadata = metadata;
-    }
+public record ElectLeadersHandler(LocalController controller, MetadataCache metadata) implements RequestHandler {
 
     @Override
     public void handle(Request request) {

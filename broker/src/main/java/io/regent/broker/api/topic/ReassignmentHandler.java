@@ -39,12 +39,7 @@ import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
  *
  * <p>Any request thread may call it.
  */
-public final class ReassignmentHandler {
-    private final LocalController controller;
-
-    public ReassignmentHandler(LocalController controller) {
-        this.controller = controller;
-    }
+public record ReassignmentHandler(LocalController controller) {
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, this::alter)

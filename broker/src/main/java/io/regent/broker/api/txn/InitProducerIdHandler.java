@@ -21,16 +21,8 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
  *
  * <p>Any request thread may call it.
  */
-public final class InitProducerIdHandler implements RequestHandler {
+public record InitProducerIdHandler(ProducerIds ids, TransactionRequests transactions) implements RequestHandler {
     private static final short FIRST_WITH_FENCED = 4;
-
-    private final ProducerIds ids;
-    private final TransactionRequests transactions;
-
-    public InitProducerIdHandler(ProducerIds ids, TransactionRequests transactions) {
-        this.ids = ids;
-        this.transactions = transactions;
-    }
 
     @Override
     public void handle(Request request) {

@@ -22,14 +22,7 @@ import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
  *
  * <p>Any request thread may call it; other threads send the responses.
  */
-public final class TransactionAdminHandler {
-    private final TransactionRequests transactions;
-    private final MarkerWriter markers;
-
-    public TransactionAdminHandler(TransactionRequests transactions, MarkerWriter markers) {
-        this.transactions = transactions;
-        this.markers = markers;
-    }
+public record TransactionAdminHandler(TransactionRequests transactions, MarkerWriter markers) {
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.DESCRIBE_TRANSACTIONS, this::describe)

@@ -41,19 +41,9 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
  *
  * <p>Any request thread may call it; the coordinator's thread sends the responses.
  */
-public final class TransactionHandler {
+public record TransactionHandler(TransactionRequests transactions, GroupRequests groups, MetadataCache metadata) {
     private static final short FIRST_WITH_FENCED = 2;
     private static final short FIRST_OF_BROKERS = 4;
-
-    private final TransactionRequests transactions;
-    private final GroupRequests groups;
-    private final MetadataCache metadata;
-
-    public TransactionHandler(TransactionRequests transactions, GroupRequests groups, MetadataCache metadata) {
-        this.transactions = transactions;
-        this.groups = groups;
-        this.metadata = metadata;
-    }
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.ADD_PARTITIONS_TO_TXN, new WhileConnected(this::addPartitions))

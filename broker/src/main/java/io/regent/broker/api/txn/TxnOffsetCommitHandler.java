@@ -29,19 +29,10 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  *
  * <p>Any request thread may call it; the response comes when the offsets are replicated.
  */
-public final class TxnOffsetCommitHandler implements RequestHandler {
+public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier verifier, MetadataCache metadata)
+        implements RequestHandler {
     private static final short FIRST_WITH_LOADING = 2;
     private static final short FIRST_WITH_ABORTABLE = 4;
-
-    private final GroupRequests groups;
-    private final TransactionVerifier verifier;
-    private final MetadataCache metadata;
-
-    public TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier verifier, MetadataCache metadata) {
-        this.groups = groups;
-        this.verifier = verifier;
-        this.metadata = metadata;
-    }
 
     @Override
     public void handle(Request request) {

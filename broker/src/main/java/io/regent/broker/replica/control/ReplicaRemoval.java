@@ -22,27 +22,13 @@ import org.slf4j.LoggerFactory;
  * Removes replicas that do not belong to this broker any more. Called by {@link ControlRequestProcessor}, one at a time, which
  * decides which they are.
  */
-final class ReplicaRemoval {
+record ReplicaRemoval(
+        PartitionContext context,
+        PartitionRegistry partitions,
+        HighWatermarkCheckpoints watermarks,
+        ReplicaFetchers fetchers,
+        LeadershipListeners listeners) {
     private static final Logger LOG = LoggerFactory.getLogger("state.change.logger");
-
-    private final PartitionContext context;
-    private final PartitionRegistry partitions;
-    private final HighWatermarkCheckpoints watermarks;
-    private final ReplicaFetchers fetchers;
-    private final LeadershipListeners listeners;
-
-    ReplicaRemoval(
-            PartitionContext context,
-            PartitionRegistry partitions,
-            HighWatermarkCheckpoints watermarks,
-            ReplicaFetchers fetchers,
-            LeadershipListeners listeners) {
-        this.context = context;
-        this.partitions = partitions;
-        this.watermarks = watermarks;
-        this.fetchers = fetchers;
-        this.listeners = listeners;
-    }
 
     /** Stops leading or following the partition. Its log stays. */
     void forget(TopicPartition topicPartition) {

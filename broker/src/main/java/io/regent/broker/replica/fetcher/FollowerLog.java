@@ -19,16 +19,7 @@ import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
  * Appends to and truncates one partition's log as a follower, in one leader epoch. Any thread may use it. Each of its
  * methods throws {@link FencedLeaderEpochException} when the replica has left that epoch, and has done nothing then.
  */
-public final class FollowerLog {
-    private final Partition partition;
-    private final LogManager logs;
-    private final int leaderEpoch;
-
-    public FollowerLog(Partition partition, LogManager logs, int leaderEpoch) {
-        this.partition = partition;
-        this.logs = logs;
-        this.leaderEpoch = leaderEpoch;
-    }
+public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch) {
 
     /** The result of an append, and whether the high watermark here changed. */
     record Replicated(LogAppendInfo info, boolean highWatermarkChanged) {}

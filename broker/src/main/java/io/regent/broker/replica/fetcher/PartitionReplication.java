@@ -25,7 +25,7 @@ import org.slf4j.event.Level;
  * offset. Called by one fetcher thread, to which it never throws. It does not change a replica that has left the leader
  * epoch of the fetch.
  */
-final class PartitionReplication {
+record PartitionReplication(LeaderEndpoint leader, PartitionContext context, ExponentialBackoff backoff) {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReplication.class);
 
     /**
@@ -36,16 +36,6 @@ final class PartitionReplication {
 
     /** Consecutive failures before one is logged; they take about a tenth of a second. */
     static final int LASTING_FAILURES = 2 * RETRIES_PER_BACKOFF_STEP;
-
-    private final LeaderEndpoint leader;
-    private final PartitionContext context;
-    private final ExponentialBackoff backoff;
-
-    PartitionReplication(LeaderEndpoint leader, PartitionContext context, ExponentialBackoff backoff) {
-        this.leader = leader;
-        this.context = context;
-        this.backoff = backoff;
-    }
 
     /** A step of one partition. An exception affects no other partition. */
     private interface Step {

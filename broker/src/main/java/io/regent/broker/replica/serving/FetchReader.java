@@ -31,18 +31,8 @@ import org.slf4j.LoggerFactory;
  * Reads all partitions of one Fetch within its size limits, each with its own error. Any thread may call it; it never
  * waits for data.
  */
-public final class FetchReader {
+public record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred, PartitionContext context) {
     private static final Logger LOG = LoggerFactory.getLogger(FetchReader.class);
-
-    private final PartitionRegistry partitions;
-    private final PreferredReadReplica preferred;
-    private final PartitionContext context;
-
-    public FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred, PartitionContext context) {
-        this.partitions = partitions;
-        this.preferred = preferred;
-        this.context = context;
-    }
 
     /**
      * Where a fetch offset is in a log. {@link FetchCompletion} counts from there the bytes that were appended later.

@@ -14,16 +14,7 @@ import org.apache.kafka.storage.internals.log.FetchPartitionData;
  * Serves Fetch requests of consumers and followers: at once, or after a wait for more data (see {@link DelayedFetch}).
  * Any thread may call it; it never blocks.
  */
-public final class Fetches {
-    private final PartitionRegistry partitions;
-    private final FetchReader reader;
-    private final PartitionContext context;
-
-    public Fetches(PartitionRegistry partitions, FetchReader reader, PartitionContext context) {
-        this.partitions = partitions;
-        this.reader = reader;
-        this.context = context;
-    }
+public record Fetches(PartitionRegistry partitions, FetchReader reader, PartitionContext context) {
 
     /**
      * Reads for a consumer or a follower. A follower's fetch also shows the leader how far it has come.

@@ -20,12 +20,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * Looks up offsets for clients and followers: by timestamp (ListOffsets) and by leader epoch (OffsetsForLeaderEpoch).
  * Any thread may call it.
  */
-public final class OffsetQueries {
-    private final PartitionRegistry partitions;
-
-    public OffsetQueries(PartitionRegistry partitions) {
-        this.partitions = partitions;
-    }
+public record OffsetQueries(PartitionRegistry partitions) {
 
     /**
      * One partition of ListOffsets, version 1 and newer.

@@ -22,14 +22,7 @@ import org.apache.kafka.storage.internals.log.FetchParams;
  * Selects the replica that a consumer should read from (KIP-392), if replica.selector.class is set. Any thread may call
  * it. Followers always read from the leader.
  */
-public final class PreferredReadReplica {
-    private final Optional<ReplicaSelector> selector;
-    private final MetadataCache metadata;
-
-    public PreferredReadReplica(Optional<ReplicaSelector> selector, MetadataCache metadata) {
-        this.selector = selector;
-        this.metadata = metadata;
-    }
+public record PreferredReadReplica(Optional<ReplicaSelector> selector, MetadataCache metadata) {
 
     /** The broker to read from, unless that is this one. */
     OptionalInt choose(Partition partition, FetchParams params, long fetchOffset, long nowMs) {

@@ -22,14 +22,7 @@ import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
  * Deletes records below an offset on the leader and responds once every live replica has done so (KIP-107). Any thread
  * may call it; it never blocks.
  */
-public final class RecordDeletion {
-    private final PartitionRegistry partitions;
-    private final DelayedOperations operations;
-
-    public RecordDeletion(PartitionRegistry partitions, DelayedOperations operations) {
-        this.partitions = partitions;
-        this.operations = operations;
-    }
+public record RecordDeletion(PartitionRegistry partitions, DelayedOperations operations) {
 
     /** @return each partition's low watermark or error, once it has reached the offset or the timeout has passed */
     public CompletableFuture<Map<TopicPartition, DeleteRecordsPartitionResult>> delete(

@@ -77,10 +77,6 @@ public final class Catalog {
         return topic;
     }
 
-    int brokers() {
-        return brokers;
-    }
-
     public int capacity() {
         return capacity;
     }

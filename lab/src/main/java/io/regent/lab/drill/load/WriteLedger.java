@@ -29,10 +29,6 @@ public final class WriteLedger {
         return partitions.stream().map(PartitionLedger::writes).toList();
     }
 
-    long sent() {
-        return partitions.stream().mapToLong(PartitionLedger::sent).sum();
-    }
-
     public long acknowledged() {
         return partitions.stream().mapToLong(PartitionLedger::acknowledgedCount).sum();
     }

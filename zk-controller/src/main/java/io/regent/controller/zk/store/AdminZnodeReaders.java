@@ -29,15 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads znodes in which tools and brokers leave requests and notifications for the controller. Session's thread only. */
-final class AdminZnodeReaders {
-
-    private final ZnodeReader reader;
-    private final int brokerId;
-
-    AdminZnodeReaders(ZnodeReader reader, int brokerId) {
-        this.reader = reader;
-        this.brokerId = brokerId;
-    }
+record AdminZnodeReaders(ZnodeReader reader, int brokerId) {
 
     /** {@code /admin/preferred_replica_election}; empty if there is no valid request. */
     CompletableFuture<Optional<Event>> preferredElections(ZkHandle handle) {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Reads the known brokers and the leader claims for a term that has just begun. Only the active controller writes them, so standbys
  * need not watch them. In a healthy cluster this takes one round trip. Session's thread only.
  */
-final class HistoryLoader {
+record HistoryLoader(ZkHandle handle, int maxInFlight) {
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryLoader.class);
 
@@ -34,14 +34,6 @@ final class HistoryLoader {
 
     /** A znode of claims has up to about 50 kB, and the reply must stay below the client's limit. */
     private static final int BATCH = 100;
-
-    private final ZkHandle handle;
-    private final int maxInFlight;
-
-    HistoryLoader(ZkHandle handle, int maxInFlight) {
-        this.handle = handle;
-        this.maxInFlight = maxInFlight;
-    }
 
     /** The history without the zxids of states. Creates the znodes that the term writes to, if they are missing. */
     CompletableFuture<StoredHistory> load() {

@@ -16,15 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads the brokers' registrations together with their marks. Session's thread only. */
-final class RegisteredBrokersReader {
-
-    private final ZnodeReader reader;
-    private final AdminZnodeReaders registrations;
-
-    RegisteredBrokersReader(ZnodeReader reader, AdminZnodeReaders registrations) {
-        this.reader = reader;
-        this.registrations = registrations;
-    }
+record RegisteredBrokersReader(ZnodeReader reader, AdminZnodeReaders registrations) {
 
     /**
      * The marks are listed last. A Regent broker has a mark for as long as its session lasts, so one that is in neither list is

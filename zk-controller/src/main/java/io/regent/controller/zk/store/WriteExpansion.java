@@ -20,15 +20,7 @@ import org.apache.zookeeper.ZooDefs.Ids;
  * Turns writes into the operations of multis. Looks up in ZooKeeper what a {@link Write.Ensure}, {@link Write.Put},
  * {@link Write.DeleteIfUnchanged} or {@link Write.DeleteTree} leaves open. Session's thread only.
  */
-final class WriteExpansion {
-
-    private final ZkHandle handle;
-    private final int maxInFlight;
-
-    WriteExpansion(ZkHandle handle, int maxInFlight) {
-        this.handle = handle;
-        this.maxInFlight = maxInFlight;
-    }
+record WriteExpansion(ZkHandle handle, int maxInFlight) {
 
     /** Whether these writes need a lookup first. */
     static boolean isNeeded(List<Write> writes) {

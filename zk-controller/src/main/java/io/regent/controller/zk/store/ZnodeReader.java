@@ -16,13 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * Reads and decodes znodes. One that cannot be decoded is reported to {@link BadZnodes} and treated as missing; others are not
  * affected. Session's thread only.
  */
-final class ZnodeReader {
-
-    private final BadZnodes badZnodes;
-
-    ZnodeReader(BadZnodes badZnodes) {
-        this.badZnodes = badZnodes;
-    }
+record ZnodeReader(BadZnodes badZnodes) {
 
     /** Decodes a znode's data. */
     @FunctionalInterface

@@ -52,7 +52,7 @@ class LostReplyTest extends LossyStore {
     }
 
     @Test
-    void noCommitSucceedsAfterALostReply() {
+    void noCommitIsReportedAsDurableAfterALostReply() {
         Term term = win();
         proxy.loseNextMulti();
         for (int ticket = 0; ticket < 30; ticket++) {

@@ -84,7 +84,7 @@ class BenchReportTest {
                 .add("broker 2", new CompletableFuture<>());
         assertThatThrownBy(() -> awaited.lastNanos(1, () -> {}))
                 .isInstanceOf(CommandFailure.class)
-                .hasMessage("after 0 s: broker 2 not yet");
+                .hasMessage("timed out after 0 s: broker 2 not yet");
     }
 
     @Test

@@ -76,7 +76,7 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
 import org.apache.kafka.server.util.KafkaScheduler;
 
 /**
- * Creates the parts of a broker and starts them in order. Each step takes what it needs and returns what it makes.
+ * Creates and starts the parts of a broker. Each step takes what it needs and returns what it makes.
  *
  * <p>Used once, by the thread that starts the broker. Each part is pushed on the {@link ShutdownStack} as it starts, so that a failed
  * start stops everything again.

@@ -165,6 +165,7 @@ class StalledDiskTest {
                 LogManager logs = BrokerParts.find(broker, LogManager.class);
                 synchronized (BrokerParts.field(logs.getLog(PARTITION).orElseThrow(), "lock")) {
                     System.out.println(STALLED);
+                    // This sleep is the injected fault: the lock is held for the length of the stall.
                     Thread.sleep(STALL);
                     System.gc();
                     long heapBytes = ManagementFactory.getMemoryMXBean()

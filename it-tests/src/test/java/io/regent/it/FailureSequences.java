@@ -19,7 +19,7 @@ record FailureSequences(ItCluster cluster, Map<String, String> topicConfig) {
 
     private static final Duration BETWEEN_DEATHS = Duration.ofMillis(500);
 
-    /** Long enough for a verdict, and far shorter than a session. */
+    /** Length of the injected pause: above the silence timeout, and far below the session timeout. */
     private static final Duration PAUSE = Duration.ofSeconds(6);
 
     /** The leader, which is the controller if a broker is, is killed, loses its tail and starts again at once. */

@@ -11,7 +11,7 @@ import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the events of one partition in order, one at a time, on the coordinator's threads. Any thread may submit. */
+/** Runs the events of one partition sequentially on the coordinator's threads. Any thread may submit. */
 record GroupEvents(TopicPartition partition, CoordinatorEventProcessor processor) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEvents.class);
 

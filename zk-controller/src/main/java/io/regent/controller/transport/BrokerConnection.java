@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * One connection to a broker. It requests the broker's API versions first; then it sends requests, whose responses arrive in order.
+ * One connection to a broker. It requests the broker's API versions first; then it sends requests, whose responses arrive in the same sequence.
  *
  * <p>Confined to its {@link BrokerTransport.EventLoop}. It never reconnects: when the connection is lost, all in-flight requests fail,
  * and the listener is called once.

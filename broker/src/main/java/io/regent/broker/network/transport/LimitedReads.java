@@ -19,7 +19,7 @@ public final class LimitedReads extends AdaptiveRecvByteBufAllocator {
 
     private final IntSupplier maxBytes;
 
-    /** @param maxBytes called before each read; whoever returns 0 must have switched auto-read off */
+    /** @param maxBytes called before each read; it must disable auto-read before it returns 0 */
     public LimitedReads(IntSupplier maxBytes) {
         this.maxBytes = maxBytes;
         maxMessagesPerRead(MAX_READS_IN_A_ROW);

@@ -108,7 +108,7 @@ class ZkStoreCommitTest {
         commit(1, new Write.Create("/brokers/topics/t", data("")));
 
         probe.awaitEvent(StoreEvent.CommitFailed.class, failed -> failed.ticket() == 1);
-        // The store's session serves requests in order: once it has won again, any earlier write has taken effect.
+        // A session's requests are FIFO: once the store has won again, any earlier write has taken effect.
         store.renewTerm(term);
         probe.awaitEvent(StoreEvent.Elected.class, elected -> !elected.term().equals(term));
         assertThat(zk.exists("/brokers/topics/t")).isFalse();

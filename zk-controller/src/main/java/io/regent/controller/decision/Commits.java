@@ -45,7 +45,7 @@ public final class Commits implements Iterator<Commit> {
     private final BrokerNotifications notifications;
     private final PartitionSet touched;
     private final ClaimWrites claims;
-    /** The sequence of steps that add the decision to the commits; each topic has its own step. */
+    /** The parts of the decision, which add their commits one after another. Each topic is one part. */
     private final Iterator<Runnable> parts;
     /** The commits of the current part that are not consumed yet. */
     private final Deque<Commit> made = new ArrayDeque<>();

@@ -45,7 +45,7 @@
     <skipITs>${skipTests}</skipITs>
 
     <kafka.version>3.9.2</kafka.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
     <netty.version>4.2.18.Final</netty.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -57,6 +57,8 @@
     <yammer.version>2.2.0</yammer.version>
     <dropwizard.version>4.1.12.1</dropwizard.version>
     <snappy.version>1.1.10.5</snappy.version>
+    <jose4j.version>0.9.6</jose4j.version>
+    <kerby.version>2.1.0</kerby.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -194,6 +196,16 @@
         <groupId>org.apache.curator</groupId>
         <artifactId>curator-test</artifactId>
         <version>${curator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kerby</groupId>
+        <artifactId>kerb-simplekdc</artifactId>
+        <version>${kerby.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>

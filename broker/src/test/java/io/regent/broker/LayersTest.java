@@ -25,6 +25,8 @@ class LayersTest {
                         "io.regent.broker.log.cleaner",
                         "io.regent.broker.log.manager",
                         "io.regent.broker.time",
+                        "io.regent.broker.security.tls",
+                        "io.regent.broker.security.local",
                         "io.regent.broker.client",
                         "io.regent.broker.replica",
                         "io.regent.broker.replica.fetcher",

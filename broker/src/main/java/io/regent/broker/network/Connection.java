@@ -1,5 +1,7 @@
 package io.regent.broker.network;
 
+import org.apache.kafka.server.authorizer.Authorizer;
+import java.util.Optional;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -53,6 +55,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private final RequestMetrics metrics;
     private final SlowTransfers transfers;
     private final TrafficLimits limits;
+    private final Optional<Authorizer> authorizer;
     private final FrameAssembler assembler;
     private final ExchangeQueue exchanges = new ExchangeQueue();
     private final IdleTimeout idleTimeout;
@@ -88,6 +91,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             RequestMetrics metrics,
             SlowTransfers transfers,
             TrafficLimits limits,
+            Optional<Authorizer> authorizer,
             IdleTimeout idleTimeout,
             int maxFrameBytes) {
         this.decoder = decoder;
@@ -95,6 +99,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         this.metrics = metrics;
         this.transfers = transfers;
         this.limits = limits;
+        this.authorizer = authorizer;
         this.idleTimeout = idleTimeout;
         this.assembler = new FrameAssembler(maxFrameBytes);
     }
@@ -276,6 +281,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     /** Responses that are ready and not written yet. Any thread may call it. */
     int queuedResponses() {
         return queuedResponses;
+    }
+
+    Optional<Authorizer> authorizer() {
+        return authorizer;
     }
 
     TrafficLimits limits() {

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import org.apache.kafka.server.authorizer.Authorizer;
 import io.regent.broker.network.memory.RequestMemory;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -142,6 +143,11 @@ final class Exchange implements Request.Responder {
     @Override
     public TrafficLimits limits() {
         return connection.limits();
+    }
+
+    @Override
+    public Optional<Authorizer> authorizer() {
+        return connection.authorizer();
     }
 
     /** 0 when the quotas cannot be checked, so that the response is sent anyway. */

@@ -1,5 +1,7 @@
 package io.regent.broker.network;
 
+import org.apache.kafka.server.authorizer.Authorizer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,6 +44,10 @@ public final class Request {
         default TrafficLimits limits() {
             return TrafficLimits.NONE;
         }
+
+        default Optional<Authorizer> authorizer() {
+            return Optional.empty();
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Request.class);
@@ -80,6 +86,11 @@ public final class Request {
 
     public ApiKeys apiKey() {
         return context.header.apiKey();
+    }
+
+    /** What the sender may do. */
+    public Access access() {
+        return new Access(responder.authorizer(), context);
     }
 
     /** How many bytes of records the client's quota lets the response have. */

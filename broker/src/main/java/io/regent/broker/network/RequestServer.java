@@ -1,5 +1,7 @@
 package io.regent.broker.network;
 
+import org.apache.kafka.server.authorizer.Authorizer;
+import java.util.Optional;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -62,6 +64,7 @@ public final class RequestServer implements AutoCloseable {
     private volatile NetworkSettings settings;
     private volatile Dispatchers dispatchers;
     private volatile TrafficLimits limits = TrafficLimits.NONE;
+    private volatile Optional<Authorizer> authorizer = Optional.empty();
 
     public RequestServer(NetworkSettings settings) {
         this(settings, SocketTransport.preferred());
@@ -135,6 +138,11 @@ public final class RequestServer implements AutoCloseable {
         limits = newLimits;
     }
 
+    /** Sets the authorizer, which has loaded its ACLs; before {@link #serve}. */
+    public void authorizeWith(Authorizer loaded) {
+        authorizer = Optional.of(loaded);
+    }
+
     /** Starts to accept connections and to handle their requests. */
     public synchronized void serve(RequestHandler handler) {
         dispatchers = new Dispatchers(handler, settings);
@@ -202,6 +210,7 @@ public final class RequestServer implements AutoCloseable {
                     metrics,
                     transfers,
                     limits,
+                    authorizer,
                     idleTimeout,
                     settings.socketRequestMaxBytes());
             configure(channel.config(), connection);

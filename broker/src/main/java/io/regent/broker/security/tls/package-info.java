@@ -1,0 +1,2 @@
+/** Key stores and trust stores, and the TLS engines made from them. */
+package io.regent.broker.security.tls;

@@ -129,9 +129,6 @@ public record ListenerConfig(
             if (protocol == null) {
                 problems.add(key + ": no security protocol is defined for listener " + name.value() + " in "
                         + SocketServerConfigs.LISTENER_SECURITY_PROTOCOL_MAP_CONFIG);
-            } else if (protocol != SecurityProtocol.PLAINTEXT) {
-                problems.add(key + ": listener " + name.value() + " uses " + protocol
-                        + ", which is not supported; only PLAINTEXT is");
             }
             String host = matcher.group("host");
             int port = port(key, entry, matcher.group("port"), problems);

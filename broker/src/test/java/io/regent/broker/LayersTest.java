@@ -27,6 +27,7 @@ class LayersTest {
                         "io.regent.broker.time",
                         "io.regent.broker.security.tls",
                         "io.regent.broker.security.local",
+                        "io.regent.broker.security.sasl",
                         "io.regent.broker.client",
                         "io.regent.broker.replica",
                         "io.regent.broker.replica.fetcher",

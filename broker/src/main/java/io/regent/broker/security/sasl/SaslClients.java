@@ -1,0 +1,63 @@
+package io.regent.broker.security.sasl;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import javax.security.auth.Subject;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.network.ConnectionMode;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.network.TransportLayer;
+import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.authenticator.SaslClientAuthenticator;
+
+/** Makes the logins of a broker's connections to one listener of the others. It keeps their credentials fresh until closed. Any thread. */
+public final class SaslClients implements AutoCloseable {
+    private final Builder builder;
+
+    /**
+     * Logs in to JAAS, which may take a request to a KDC or an OAuth provider.
+     *
+     * @throws ConfigException naming the key, without any secret
+     */
+    public SaslClients(AbstractConfig config, ListenerName listener, String mechanism) {
+        Map<String, Object> values = ListenerValues.of(config, listener);
+        builder = new Builder(listener, mechanism, Map.of(mechanism, JaasEntries.load(listener, mechanism, values)));
+        builder.logIn(values);
+    }
+
+    /** @param host as the broker advertises it; Kerberos finds the broker's principal by it */
+    public ClientExchange open(String host, int port) {
+        InetAddress address = MemorySocket.named(host, InetAddress.getLoopbackAddress());
+        MemorySocket socket = new MemorySocket(address, new InetSocketAddress(address, port), Optional.empty());
+        return new ClientExchange(socket, builder.channel(host + ":" + port, socket));
+    }
+
+    @Override
+    public void close() {
+        builder.close();
+    }
+
+    private static final class Builder extends MemoryChannelBuilder {
+        Builder(ListenerName listener, String mechanism, Map<String, JaasContext> entries) {
+            super(ConnectionMode.CLIENT, listener, entries, mechanism, null, null, null);
+        }
+
+        @Override
+        protected SaslClientAuthenticator buildClientAuthenticator(
+                Map<String, ?> configs,
+                AuthenticateCallbackHandler callbackHandler,
+                String id,
+                String serverHost,
+                String servicePrincipal,
+                TransportLayer transport,
+                Subject subject) {
+            return MemorySocket.of(transport)
+                    .authenticatedBy(super.buildClientAuthenticator(
+                            configs, callbackHandler, id, serverHost, servicePrincipal, transport, subject));
+        }
+    }
+}

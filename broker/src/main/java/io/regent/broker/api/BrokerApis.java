@@ -32,6 +32,7 @@ import io.regent.broker.api.records.OffsetForLeaderEpochHandler;
 import io.regent.broker.api.records.ProduceHandler;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.api.topic.AutoCreatedTopics;
 import io.regent.broker.api.topic.AutoTopicCreation;
 import io.regent.broker.api.topic.CreatePartitionsHandler;
@@ -41,6 +42,7 @@ import io.regent.broker.api.topic.ElectLeadersHandler;
 import io.regent.broker.api.topic.MetadataHandler;
 import io.regent.broker.api.topic.MutationQuotaHandler;
 import io.regent.broker.api.topic.ReassignmentHandler;
+import io.regent.broker.api.topic.TopicRightsHandler;
 import io.regent.broker.api.txn.InitProducerIdHandler;
 import io.regent.broker.api.txn.TransactionAdminHandler;
 import io.regent.broker.api.txn.TransactionHandler;
@@ -53,11 +55,13 @@ import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
+import io.regent.broker.network.RequestHandler;
 import io.regent.broker.plugin.Policies;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.txn.TransactionCoordinator;
 import io.regent.broker.txn.TransactionRequests;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
@@ -149,12 +153,19 @@ public final class BrokerApis implements AutoCloseable {
         MetadataCache metadata = components.metadata();
         router.register(
                         ApiKeys.PRODUCE,
+                        ProduceHandler.RULE,
                         new ProduceHandler(
                                 replicas, metadata, components.transactions().verifier()))
-                .register(ApiKeys.FETCH, fetch)
-                .register(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(replicas.offsets()))
-                .register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(replicas.offsets()))
-                .register(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(replicas.recordDeletion(), metadata));
+                .register(ApiKeys.FETCH, Rule.IN_HANDLER, fetch)
+                .register(ApiKeys.LIST_OFFSETS, Rule.IN_HANDLER, new ListOffsetsHandler(replicas.offsets()))
+                .register(
+                        ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+                        Rule.IN_HANDLER,
+                        new OffsetForLeaderEpochHandler(replicas.offsets()))
+                .register(
+                        ApiKeys.DELETE_RECORDS,
+                        Rule.IN_HANDLER,
+                        new DeleteRecordsHandler(replicas.recordDeletion(), metadata));
     }
 
     private void registerTransactions(ApiRouter.Builder router) {
@@ -163,9 +174,11 @@ public final class BrokerApis implements AutoCloseable {
         GroupRequests groups = components.groups().requests();
         router.register(
                         ApiKeys.INIT_PRODUCER_ID,
+                        InitProducerIdHandler.RULE,
                         new WhileConnected(new InitProducerIdHandler(transactions.producerIds(), requests)))
                 .register(
                         ApiKeys.TXN_OFFSET_COMMIT,
+                        TxnOffsetCommitHandler.RULE,
                         new WhileConnected(
                                 new TxnOffsetCommitHandler(groups, transactions.verifier(), components.metadata())));
         new TransactionHandler(requests, groups, components.metadata()).register(router);
@@ -187,6 +200,7 @@ public final class BrokerApis implements AutoCloseable {
                 .register(router);
         router.register(
                 ApiKeys.FIND_COORDINATOR,
+                Rule.IN_HANDLER,
                 new FindCoordinatorHandler(groups, components.transactions().requests(), metadata, creation));
         new GroupMembershipHandler(groups).register(router);
         int maxMetadataLength = config.getInt(GroupCoordinatorConfig.OFFSET_METADATA_MAX_SIZE_CONFIG);
@@ -208,34 +222,56 @@ public final class BrokerApis implements AutoCloseable {
         new ReassignmentHandler(controller).register(router);
         router.register(
                         ApiKeys.CREATE_TOPICS,
-                        new MutationQuotaHandler(
-                                new CreateTopicsHandler(controller, metadata, topics, entries), metadata))
+                        Rule.IN_HANDLER,
+                        mutation(new CreateTopicsHandler(controller, metadata, topics, entries)))
                 .register(
                         ApiKeys.CREATE_PARTITIONS,
-                        new MutationQuotaHandler(new CreatePartitionsHandler(controller, metadata), metadata))
+                        Rule.IN_HANDLER,
+                        mutation(new CreatePartitionsHandler(controller, metadata)))
                 .register(
-                        ApiKeys.DELETE_TOPICS,
-                        new MutationQuotaHandler(new DeleteTopicsHandler(controller, metadata), metadata))
-                .register(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(controller, metadata))
+                        ApiKeys.DELETE_TOPICS, Rule.IN_HANDLER, mutation(new DeleteTopicsHandler(controller, metadata)))
+                .register(
+                        ApiKeys.ELECT_LEADERS,
+                        Rule.onCluster(AclOperation.ALTER),
+                        new ElectLeadersHandler(controller, metadata))
                 .register(
                         ApiKeys.DESCRIBE_CONFIGS,
+                        Rule.IN_HANDLER,
                         new DescribeConfigsHandler(identity.brokerId(), metadata, remote.configs(), entries, loggers))
                 .register(
                         ApiKeys.ALTER_REPLICA_LOG_DIRS,
+                        Rule.onCluster(AclOperation.ALTER),
                         new AlterReplicaLogDirsHandler(components.replicas().logDirMover()))
-                .register(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(components.logs()))
+                .register(
+                        ApiKeys.DESCRIBE_LOG_DIRS,
+                        Rule.onCluster(AclOperation.DESCRIBE),
+                        new DescribeLogDirsHandler(components.logs()))
                 .register(
                         ApiKeys.DESCRIBE_PRODUCERS,
+                        Rule.IN_HANDLER,
                         new DescribeProducersHandler(components.replicas().partitions()))
-                .register(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(controller));
+                .register(
+                        ApiKeys.UPDATE_FEATURES,
+                        Rule.onCluster(AclOperation.ALTER),
+                        new UpdateFeaturesHandler(controller));
         DisabledApis.register(router);
+    }
+
+    /** Rights come before the quota, so that a denied change uses none of it. */
+    private RequestHandler mutation(RequestHandler handler) {
+        MetadataCache metadata = components.metadata();
+        return new TopicRightsHandler(
+                new MutationQuotaHandler(handler, metadata),
+                controller,
+                metadata,
+                config.getBoolean(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG));
     }
 
     private void registerBrokers(ApiRouter.Builder router) {
         new ControlRequestHandler(components.replicas()).register(router);
-        router.register(ApiKeys.CONTROLLED_SHUTDOWN, new ControlledShutdownHandler(controller))
-                .register(ApiKeys.ALTER_PARTITION, new AlterPartitionHandler(controller))
-                .register(ApiKeys.ALLOCATE_PRODUCER_IDS, new AllocateProducerIdsHandler(controller));
+        router.register(ApiKeys.CONTROLLED_SHUTDOWN, Rule.BROKERS, new ControlledShutdownHandler(controller))
+                .register(ApiKeys.ALTER_PARTITION, Rule.BROKERS, new AlterPartitionHandler(controller))
+                .register(ApiKeys.ALLOCATE_PRODUCER_IDS, Rule.BROKERS, new AllocateProducerIdsHandler(controller));
     }
 
     @Override

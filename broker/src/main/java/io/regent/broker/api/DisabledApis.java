@@ -1,6 +1,7 @@
 package io.regent.broker.api;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.network.Request;
 import java.util.List;
 import org.apache.kafka.common.errors.SecurityDisabledException;
@@ -32,16 +33,17 @@ final class DisabledApis {
         for (ApiKeys key : List.of(ApiKeys.DESCRIBE_ACLS, ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS)) {
             router.register(
                     key,
+                    Rule.OPEN,
                     request ->
                             request.fail(new SecurityDisabledException("No Authorizer is configured on the broker")));
         }
         for (ApiKeys key : List.of(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ApiKeys.CONSUMER_GROUP_DESCRIBE)) {
-            router.register(key, request -> request.fail(Errors.UNSUPPORTED_VERSION.exception()));
+            router.register(key, Rule.OPEN, request -> request.fail(Errors.UNSUPPORTED_VERSION.exception()));
         }
-        router.register(ApiKeys.CREATE_DELEGATION_TOKEN, DisabledApis::createToken)
-                .register(ApiKeys.RENEW_DELEGATION_TOKEN, DisabledApis::renewToken)
-                .register(ApiKeys.EXPIRE_DELEGATION_TOKEN, DisabledApis::expireToken)
-                .register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, request -> request.fail(NO_TOKENS.exception()));
+        router.register(ApiKeys.CREATE_DELEGATION_TOKEN, Rule.OPEN, DisabledApis::createToken)
+                .register(ApiKeys.RENEW_DELEGATION_TOKEN, Rule.OPEN, DisabledApis::renewToken)
+                .register(ApiKeys.EXPIRE_DELEGATION_TOKEN, Rule.OPEN, DisabledApis::expireToken)
+                .register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, Rule.OPEN, request -> request.fail(NO_TOKENS.exception()));
     }
 
     private static void createToken(Request request) {

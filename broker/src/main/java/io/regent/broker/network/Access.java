@@ -1,15 +1,22 @@
 package io.regent.broker.network;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.security.authorizer.AclEntry;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
@@ -31,7 +38,7 @@ public final class Access {
         this.audited = audited;
     }
 
-    /** For checks whose denial refuses nothing that the client asked for, such as the filter of a listing. They are not audited. */
+    /** For checks whose denial refuses nothing that the client asked for, such as the filter of a listing. Their denials are not audited. */
     public Access unaudited() {
         return new Access(authorizer, context, false);
     }
@@ -42,7 +49,8 @@ public final class Access {
     }
 
     public boolean allows(AclOperation operation, ResourceType type, String name) {
-        return authorizer.isEmpty() || !allowed(operation, type, List.of(name)).isEmpty();
+        return authorizer.isEmpty()
+                || !allowed(operation, type, Collections.singleton(name)).isEmpty();
     }
 
     public boolean allowsOnCluster(AclOperation operation) {
@@ -55,22 +63,58 @@ public final class Access {
                 || authorizer.get().authorizeByResourceType(context, operation, type) == AuthorizationResult.ALLOWED;
     }
 
-    /** Those of the names on which the operation is allowed, in their order. The authorizer is called once. */
+    /**
+     * Those of the names on which the operation is allowed, in their order. The authorizer is called once. With an authorizer, a null name
+     * is never allowed.
+     */
     public Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names) {
         Set<String> distinct = new LinkedHashSet<>(names);
-        if (authorizer.isEmpty() || distinct.isEmpty()) {
+        if (authorizer.isEmpty()) {
             return distinct;
         }
+        distinct.remove(null);
         List<Action> actions = distinct.stream()
-                .map(name -> new Action(
-                        operation, new ResourcePattern(type, name, PatternType.LITERAL), 1, audited, audited))
+                .map(name -> new Action(operation, resource(type, name), 1, true, audited))
                 .toList();
-        List<AuthorizationResult> results = authorizer.get().authorize(context, actions);
-        for (int i = 0; i < actions.size(); i++) {
-            if (results.get(i) != AuthorizationResult.ALLOWED) {
-                distinct.remove(actions.get(i).resourcePattern().name());
-            }
+        return granted(actions)
+                .map(action -> action.resourcePattern().name())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /**
+     * Decides for all items of a request at once. Without an authorizer the items are not read.
+     *
+     * @return whether the operation is allowed on a name; with an authorizer, false for names that no item has
+     */
+    public <T> Predicate<String> allowsEach(
+            AclOperation operation, ResourceType type, Collection<T> items, Function<? super T, String> nameOf) {
+        if (authorizer.isEmpty()) {
+            return name -> true;
         }
-        return distinct;
+        return allowed(operation, type, items.stream().<String>map(nameOf).toList())::contains;
+    }
+
+    /** The operations that are allowed on a resource, as the bit field of responses. Not audited. */
+    public int operationsOn(ResourceType type, String name) {
+        Stream<AclOperation> operations = AclEntry.supportedOperations(type).stream();
+        if (authorizer.isPresent()) {
+            operations = granted(operations
+                            .map(operation -> new Action(operation, resource(type, name), 1, false, false))
+                            .toList())
+                    .map(Action::operation);
+        }
+        return operations.mapToInt(operation -> 1 << operation.code()).sum();
+    }
+
+    private Stream<Action> granted(List<Action> actions) {
+        List<AuthorizationResult> results =
+                actions.isEmpty() ? List.of() : authorizer.orElseThrow().authorize(context, actions);
+        return IntStream.range(0, actions.size())
+                .filter(i -> results.get(i) == AuthorizationResult.ALLOWED)
+                .mapToObj(actions::get);
+    }
+
+    private static ResourcePattern resource(ResourceType type, String name) {
+        return new ResourcePattern(type, name, PatternType.LITERAL);
     }
 }

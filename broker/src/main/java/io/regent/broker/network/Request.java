@@ -1,11 +1,11 @@
 package io.regent.broker.network;
 
-import org.apache.kafka.server.authorizer.Authorizer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -14,6 +14,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -214,6 +215,64 @@ public final class Request {
                 fail(e);
             }
         });
+    }
+
+    /**
+     * A request of the same sender with a part of this one's items. Completing it completes this one.
+     *
+     * @param completion adds the other items to the response
+     */
+    public Request narrowedTo(AbstractRequest part, UnaryOperator<AbstractResponse> completion) {
+        return new Request(context, part, new PartResponder(completion));
+    }
+
+    private final class PartResponder implements Responder {
+        private final UnaryOperator<AbstractResponse> completion;
+
+        PartResponder(UnaryOperator<AbstractResponse> completion) {
+            this.completion = completion;
+        }
+
+        @Override
+        public void reply(Request part, AbstractResponse response) {
+            throttledAtNs = part.throttledAtNs;
+            throttleMs = part.throttleMs;
+            try {
+                Request.this.reply(completion.apply(response));
+            } catch (RuntimeException unexpected) {
+                fail(unexpected);
+            }
+        }
+
+        @Override
+        public void replyNothing(Request part) {
+            Request.this.replyNothing();
+        }
+
+        @Override
+        public void disconnect(Request part, String reason) {
+            Request.this.disconnect(reason);
+        }
+
+        @Override
+        public void continueWhen(Request part, CompletableFuture<?> awaited, Runnable continuation) {
+            responder.continueWhen(Request.this, awaited, continuation);
+        }
+
+        @Override
+        public boolean isConnected(Request part) {
+            return Request.this.isConnected();
+        }
+
+        @Override
+        public TrafficLimits limits() {
+            return responder.limits();
+        }
+
+        @Override
+        public Optional<Authorizer> authorizer() {
+            return responder.authorizer();
+        }
     }
 
     private void claim() {

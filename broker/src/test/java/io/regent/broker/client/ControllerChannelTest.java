@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestServer;
@@ -78,8 +79,8 @@ class ControllerChannelTest {
         servers.add(server);
         server.bind();
         server.serve(ApiRouter.builder()
-                .register(ApiKeys.ALTER_PARTITION, handler::accept)
-                .register(ApiKeys.CONTROLLED_SHUTDOWN, handler::accept)
+                .register(ApiKeys.ALTER_PARTITION, Rule.OPEN, handler::accept)
+                .register(ApiKeys.CONTROLLED_SHUTDOWN, Rule.OPEN, handler::accept)
                 .build());
         return new Node(id, "127.0.0.1", server.boundPort(LISTENER));
     }

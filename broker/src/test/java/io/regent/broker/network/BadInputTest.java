@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,8 +55,8 @@ class BadInputTest {
 
     private static ApiRouter router() {
         return ApiRouter.builder()
-                .register(ApiKeys.LIST_GROUPS, request -> request.reply(RequestOrderTest.noGroups()))
-                .register(ApiKeys.PRODUCE, request -> {
+                .register(ApiKeys.LIST_GROUPS, Rule.OPEN, request -> request.reply(RequestOrderTest.noGroups()))
+                .register(ApiKeys.PRODUCE, Rule.OPEN, request -> {
                     throw new UnknownServerException("as the test wants");
                 })
                 .build();

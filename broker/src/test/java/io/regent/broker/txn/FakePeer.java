@@ -1,6 +1,7 @@
 package io.regent.broker.txn;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestServer;
 import io.regent.broker.network.TestServer;
@@ -41,9 +42,9 @@ public final class FakePeer implements AutoCloseable {
         this.id = id;
         server.bind();
         server.serve(ApiRouter.builder()
-                .register(ApiKeys.API_VERSIONS, FakePeer::versions)
-                .register(ApiKeys.ADD_PARTITIONS_TO_TXN, this::confirm)
-                .register(ApiKeys.WRITE_TXN_MARKERS, this::confirm)
+                .register(ApiKeys.API_VERSIONS, Rule.OPEN, FakePeer::versions)
+                .register(ApiKeys.ADD_PARTITIONS_TO_TXN, Rule.OPEN, this::confirm)
+                .register(ApiKeys.WRITE_TXN_MARKERS, Rule.OPEN, this::confirm)
                 .build());
     }
 

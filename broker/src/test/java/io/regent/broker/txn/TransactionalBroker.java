@@ -6,6 +6,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.api.records.ProduceHandler;
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.api.txn.TxnOffsetCommitHandler;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.ReplicaOffsetsTopic;
@@ -107,9 +108,10 @@ final class TransactionalBroker implements AutoCloseable {
         replicas.leadershipListeners().add(groups);
         replicas.leadershipListeners().add(transactions);
         router = ApiRouter.builder()
-                .register(ApiKeys.PRODUCE, new ProduceHandler(replicas, metadata, transactions.verifier()))
+                .register(ApiKeys.PRODUCE, Rule.OPEN, new ProduceHandler(replicas, metadata, transactions.verifier()))
                 .register(
                         ApiKeys.TXN_OFFSET_COMMIT,
+                        Rule.OPEN,
                         new TxnOffsetCommitHandler(groups.requests(), transactions.verifier(), metadata))
                 .build();
     }

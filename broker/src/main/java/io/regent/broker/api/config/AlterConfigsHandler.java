@@ -2,6 +2,8 @@ package io.regent.broker.api.config;
 
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -39,8 +42,8 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
     private static final Logger LOG = LoggerFactory.getLogger(AlterConfigsHandler.class);
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, this::incremental)
-                .register(ApiKeys.ALTER_CONFIGS, this::legacy);
+        router.register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, Rule.IN_HANDLER, this::incremental)
+                .register(ApiKeys.ALTER_CONFIGS, Rule.IN_HANDLER, this::legacy);
     }
 
     /** A resource as the request names it, and the function that alters it. */
@@ -62,7 +65,7 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
                 .forEach(one -> requested.add(new RequestedChange(
                         one.resourceType(),
                         one.resourceName(),
-                        resource -> incremental(resource, one, data.validateOnly()))));
+                        resource -> incremental(resource, one, data.validateOnly(), request.access()))));
         alterEach(request, requested, altered -> {
             IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
             altered.forEach(one -> response.responses()
@@ -78,10 +81,12 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
     private CompletableFuture<Void> incremental(
             ConfigResource resource,
             IncrementalAlterConfigsRequestData.AlterConfigsResource requested,
-            boolean validateOnly) {
+            boolean validateOnly,
+            Access access) {
         ConfigChange change = new ConfigChange(requested.configs().stream()
                 .map(config -> new ConfigChange.Op(config.name(), config.configOperation(), config.value()))
                 .toList());
+        ConfigRights.require(access, AclOperation.ALTER_CONFIGS, resource.type(), resource.name());
         return switch (resource.type()) {
             case TOPIC -> alterations.ofTopic(resource.name(), change, validateOnly);
             case BROKER -> alterations.ofBroker(resource.name(), change, validateOnly);
@@ -101,7 +106,7 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
                 .forEach(one -> requested.add(new RequestedChange(
                         one.resourceType(),
                         one.resourceName(),
-                        resource -> legacy(resource, one, data.validateOnly()))));
+                        resource -> legacy(resource, one, data.validateOnly(), request.access()))));
         alterEach(request, requested, altered -> {
             AlterConfigsResponseData response = new AlterConfigsResponseData();
             // Kafka's response class fails on a duplicate resource.
@@ -118,7 +123,10 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
     }
 
     private CompletableFuture<Void> legacy(
-            ConfigResource resource, AlterConfigsRequestData.AlterConfigsResource requested, boolean validateOnly) {
+            ConfigResource resource,
+            AlterConfigsRequestData.AlterConfigsResource requested,
+            boolean validateOnly,
+            Access access) {
         ConfigChange.requireDistinct(requested.configs().stream()
                 .map(AlterConfigsRequestData.AlterableConfig::name)
                 .toList());
@@ -128,6 +136,7 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
                 .toList());
         Map<String, String> replacement = new TreeMap<>();
         requested.configs().forEach(config -> replacement.put(config.name(), config.value()));
+        ConfigRights.require(access, AclOperation.ALTER_CONFIGS, resource.type(), resource.name());
         return switch (resource.type()) {
             case TOPIC ->
                 alterations.ofTopic(resource.name(), new ConfigAlterations.Replacement(replacement), validateOnly);

@@ -2,6 +2,7 @@ package io.regent.broker.api.config;
 
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.network.Request;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -40,8 +42,8 @@ public record ClientQuotasHandler(ConfigStore store) {
     private static final double EPSILON = 1e-6;
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.DESCRIBE_CLIENT_QUOTAS, this::describe)
-                .register(ApiKeys.ALTER_CLIENT_QUOTAS, this::alter);
+        router.register(ApiKeys.DESCRIBE_CLIENT_QUOTAS, Rule.onCluster(AclOperation.DESCRIBE_CONFIGS), this::describe)
+                .register(ApiKeys.ALTER_CLIENT_QUOTAS, Rule.onCluster(AclOperation.ALTER_CONFIGS), this::alter);
     }
 
     private void describe(Request request) {

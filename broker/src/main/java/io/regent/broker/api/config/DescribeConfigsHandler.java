@@ -3,6 +3,7 @@ package io.regent.broker.api.config;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -45,7 +47,7 @@ public record DescribeConfigsHandler(
         SharedEntries<DescribeConfigsResourceResult> ofTopics =
                 new SharedEntries<>(overrides -> trimmed(entries.ofTopic(overrides), data));
         List<CompletableFuture<DescribeConfigsResult>> results = data.resources().stream()
-                .map(resource -> describe(resource, data, ofTopics))
+                .map(resource -> describe(resource, data, request.access(), ofTopics))
                 .toList();
         Responses.sendWhenDone(
                 CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)),
@@ -58,9 +60,15 @@ public record DescribeConfigsHandler(
     private CompletableFuture<DescribeConfigsResult> describe(
             DescribeConfigsResource resource,
             DescribeConfigsRequestData request,
+            Access access,
             SharedEntries<DescribeConfigsResourceResult> ofTopics) {
         CompletableFuture<List<DescribeConfigsResourceResult>> described;
         try {
+            ConfigRights.require(
+                    access,
+                    AclOperation.DESCRIBE_CONFIGS,
+                    ConfigResource.Type.forId(resource.resourceType()),
+                    resource.resourceName());
             described = entries(resource, request, ofTopics);
         } catch (ApiException refused) {
             described = CompletableFuture.failedFuture(refused);

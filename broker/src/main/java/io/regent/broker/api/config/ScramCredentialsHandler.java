@@ -2,6 +2,7 @@ package io.regent.broker.api.config;
 
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.network.Request;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DuplicateResourceException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
@@ -46,8 +48,8 @@ public record ScramCredentialsHandler(ConfigStore store) {
     private static final int MAX_ITERATIONS = 16_384;
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, this::describe)
-                .register(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, this::alter);
+        router.register(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, Rule.onCluster(AclOperation.DESCRIBE), this::describe)
+                .register(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, Rule.onCluster(AclOperation.ALTER), this::alter);
     }
 
     private void describe(Request request) {

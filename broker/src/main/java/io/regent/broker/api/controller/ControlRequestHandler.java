@@ -2,6 +2,7 @@ package io.regent.broker.api.controller;
 
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.network.Request;
 import io.regent.broker.replica.control.ReplicaManager;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,9 +19,9 @@ import org.apache.kafka.common.requests.UpdateMetadataRequest;
 public record ControlRequestHandler(ReplicaManager replicas) {
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.LEADER_AND_ISR, this::leaderAndIsr)
-                .register(ApiKeys.STOP_REPLICA, this::stopReplica)
-                .register(ApiKeys.UPDATE_METADATA, this::updateMetadata);
+        router.register(ApiKeys.LEADER_AND_ISR, Rule.BROKERS, this::leaderAndIsr)
+                .register(ApiKeys.STOP_REPLICA, Rule.BROKERS, this::stopReplica)
+                .register(ApiKeys.UPDATE_METADATA, Rule.BROKERS, this::updateMetadata);
     }
 
     private void leaderAndIsr(Request request) {

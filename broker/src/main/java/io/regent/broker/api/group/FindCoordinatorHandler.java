@@ -4,6 +4,7 @@ import io.regent.broker.api.topic.AutoTopicCreation;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.txn.TransactionRequests;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
@@ -20,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Serves FindCoordinator: a group's coordinator is the leader of its partition of {@code __consumer_offsets}, that of a
@@ -36,16 +39,16 @@ public record FindCoordinatorHandler(
     @Override
     public void handle(Request request) {
         FindCoordinatorRequest body = request.body(FindCoordinatorRequest.class);
-        ListenerName listener = request.context().listenerName;
+
         byte type = body.data().keyType();
         FindCoordinatorResponseData response = new FindCoordinatorResponseData();
         if (body.version() >= FIRST_WITH_BATCHES) {
             boolean ofShareGroups = type == CoordinatorType.SHARE.id() && body.version() >= FIRST_WITH_SHARE_GROUPS;
             response.setCoordinators(body.data().coordinatorKeys().stream()
-                    .map(key -> ofShareGroups ? unavailable(key) : find(type, key, listener))
+                    .map(key -> ofShareGroups ? ofShareGroup(key, request) : find(type, key, request))
                     .toList());
         } else {
-            Coordinator found = find(type, body.data().key(), listener);
+            Coordinator found = find(type, body.data().key(), request);
             response.setErrorCode(found.errorCode())
                     .setErrorMessage(
                             found.errorCode() == Errors.NONE.code() ? Errors.NONE.message() : found.errorMessage())
@@ -56,12 +59,18 @@ public record FindCoordinatorHandler(
         request.reply(new FindCoordinatorResponse(response));
     }
 
-    private Coordinator find(byte type, String key, ListenerName listener) {
+    private Coordinator find(byte type, String key, Request request) {
+        Access access = request.access();
+        ListenerName listener = request.context().listenerName;
         if (type == CoordinatorType.GROUP.id()) {
-            return leader(Topic.GROUP_METADATA_TOPIC_NAME, groups::partitionFor, key, listener);
+            return access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, key)
+                    ? leader(Topic.GROUP_METADATA_TOPIC_NAME, groups::partitionFor, key, listener)
+                    : refused(key, Errors.GROUP_AUTHORIZATION_FAILED);
         }
         if (type == CoordinatorType.TRANSACTION.id()) {
-            return leader(Topic.TRANSACTION_STATE_TOPIC_NAME, transactions::partitionFor, key, listener);
+            return access.allows(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, key)
+                    ? leader(Topic.TRANSACTION_STATE_TOPIC_NAME, transactions::partitionFor, key, listener)
+                    : refused(key, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         }
         return refused(key, Errors.INVALID_REQUEST, "Unsupported coordinator key type " + type);
     }
@@ -84,7 +93,17 @@ public record FindCoordinatorHandler(
     }
 
     private static Coordinator unavailable(String key) {
-        return refused(key, Errors.COORDINATOR_NOT_AVAILABLE, Errors.COORDINATOR_NOT_AVAILABLE.message());
+        return refused(key, Errors.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    private static Coordinator ofShareGroup(String key, Request request) {
+        return request.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)
+                ? unavailable(key)
+                : refused(key, Errors.CLUSTER_AUTHORIZATION_FAILED);
+    }
+
+    private static Coordinator refused(String key, Errors error) {
+        return refused(key, error, error.message());
     }
 
     private static Coordinator refused(String key, Errors error, String why) {

@@ -2,8 +2,10 @@ package io.regent.broker.api.group;
 
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.network.Request;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.HeartbeatRequest;
@@ -23,10 +25,35 @@ import org.apache.kafka.common.requests.SyncGroupResponse;
 public record GroupMembershipHandler(GroupRequests groups) {
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.JOIN_GROUP, this::join)
-                .register(ApiKeys.SYNC_GROUP, this::sync)
-                .register(ApiKeys.HEARTBEAT, this::heartbeat)
-                .register(ApiKeys.LEAVE_GROUP, this::leave);
+        router.register(
+                        ApiKeys.JOIN_GROUP,
+                        Rule.onGroup(
+                                AclOperation.READ,
+                                JoinGroupRequest.class,
+                                body -> body.data().groupId()),
+                        this::join)
+                .register(
+                        ApiKeys.SYNC_GROUP,
+                        Rule.onGroup(
+                                        AclOperation.READ,
+                                        SyncGroupRequest.class,
+                                        body -> body.data().groupId())
+                                .unless(GroupMembershipHandler::lacksProtocol),
+                        this::sync)
+                .register(
+                        ApiKeys.HEARTBEAT,
+                        Rule.onGroup(
+                                AclOperation.READ,
+                                HeartbeatRequest.class,
+                                body -> body.data().groupId()),
+                        this::heartbeat)
+                .register(
+                        ApiKeys.LEAVE_GROUP,
+                        Rule.onGroup(
+                                AclOperation.READ,
+                                LeaveGroupRequest.class,
+                                body -> body.data().groupId()),
+                        this::leave);
     }
 
     private void join(Request request) {
@@ -39,11 +66,16 @@ public record GroupMembershipHandler(GroupRequests groups) {
 
     private void sync(Request request) {
         SyncGroupRequest body = request.body(SyncGroupRequest.class);
-        if (!body.areMandatoryProtocolTypeAndNamePresent()) {
+        if (lacksProtocol(request)) {
             throw new InconsistentGroupProtocolException(
                     "the protocol's type and name are mandatory from version 5 on");
         }
         Responses.sendWhenDone(groups.sync(request.context(), body.data()), request, SyncGroupResponse::new);
+    }
+
+    /** Such a request is refused whoever sends it. */
+    private static boolean lacksProtocol(Request sync) {
+        return !sync.body(SyncGroupRequest.class).areMandatoryProtocolTypeAndNamePresent();
     }
 
     private void heartbeat(Request request) {

@@ -2,15 +2,19 @@ package io.regent.broker.api.group;
 
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -30,6 +34,7 @@ import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetDeleteResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Serves the requests for group offsets: OffsetCommit, OffsetFetch and OffsetDelete.
@@ -41,9 +46,21 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
     private static final short FIRST_FETCH_WITH_GROUP_ERROR = 2;
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.OFFSET_COMMIT, byVersion(old::commit, this::commit))
-                .register(ApiKeys.OFFSET_FETCH, byVersion(old::fetch, this::fetch))
-                .register(ApiKeys.OFFSET_DELETE, this::delete);
+        router.register(
+                        ApiKeys.OFFSET_COMMIT,
+                        Rule.onGroup(
+                                AclOperation.READ,
+                                OffsetCommitRequest.class,
+                                body -> body.data().groupId()),
+                        byVersion(old::commit, this::commit))
+                .register(ApiKeys.OFFSET_FETCH, Rule.IN_HANDLER, byVersion(old::fetch, this::fetch))
+                .register(
+                        ApiKeys.OFFSET_DELETE,
+                        Rule.onGroup(
+                                AclOperation.DELETE,
+                                OffsetDeleteRequest.class,
+                                body -> body.data().groupId()),
+                        this::delete);
     }
 
     private static RequestHandler byVersion(RequestHandler zero, RequestHandler later) {
@@ -53,7 +70,7 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
     private void commit(Request request) {
         OffsetCommitRequest body = request.body(OffsetCommitRequest.class);
         OffsetCommitResponse.Builder response = new OffsetCommitResponse.Builder();
-        List<OffsetCommitRequestTopic> known = knownCommits(body.data(), response);
+        List<OffsetCommitRequestTopic> known = knownCommits(body.data(), request.access(), response);
         if (known.isEmpty()) {
             request.reply(response.build());
             return;
@@ -66,13 +83,18 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
     }
 
     private List<OffsetCommitRequestTopic> knownCommits(
-            OffsetCommitRequestData data, OffsetCommitResponse.Builder response) {
+            OffsetCommitRequestData data, Access access, OffsetCommitResponse.Builder response) {
+        Predicate<String> readable =
+                access.allowsEach(AclOperation.READ, ResourceType.TOPIC, data.topics(), OffsetCommitRequestTopic::name);
+
         MetadataSnapshot now = metadata.current();
         List<OffsetCommitRequestTopic> known = new ArrayList<>();
         for (OffsetCommitRequestTopic topic : data.topics()) {
             List<OffsetCommitRequestPartition> partitions = new ArrayList<>();
             for (OffsetCommitRequestPartition partition : topic.partitions()) {
-                if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
+                if (!readable.test(topic.name())) {
+                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.TOPIC_AUTHORIZATION_FAILED);
+                } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
                     partitions.add(partition);
                 } else {
                     response.addPartition(topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -88,15 +110,45 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
     private void fetch(Request request) {
         OffsetFetchRequest body = request.body(OffsetFetchRequest.class);
         List<CompletableFuture<OffsetFetchResponseGroup>> fetched = body.groups().stream()
-                .map(group -> groups.fetch(group, body.requireStable())
-                        .thenApply(GroupOffsetsHandler::withoutEmptyTopics)
-                        .thenApply(offsets -> withKnownErrors(group, offsets, body.version())))
+                .map(group -> fetch(group, body, request.access()))
                 .toList();
         Responses.sendWhenDone(
                 CompletableFuture.allOf(fetched.toArray(CompletableFuture[]::new)),
                 request,
                 done -> new OffsetFetchResponse(
                         fetched.stream().map(CompletableFuture::join).toList(), body.version()));
+    }
+
+    private CompletableFuture<OffsetFetchResponseGroup> fetch(
+            OffsetFetchRequestGroup group, OffsetFetchRequest body, Access access) {
+        if (!access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
+            return CompletableFuture.completedFuture(new OffsetFetchResponseGroup()
+                    .setGroupId(group.groupId())
+                    .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code()));
+        }
+        return groups.fetch(group, body.requireStable())
+                .thenApply(GroupOffsetsHandler::withoutEmptyTopics)
+                .thenApply(offsets -> visiblePart(offsets, group.topics() != null, access))
+                .thenApply(offsets -> withKnownErrors(group, offsets, body.version()));
+    }
+
+    /** A topic that the sender may not describe gets an error if the request names it, and is left out otherwise. */
+    private static OffsetFetchResponseGroup visiblePart(
+            OffsetFetchResponseGroup fetched, boolean named, Access access) {
+        Predicate<String> visible = (named ? access : access.unaudited())
+                .allowsEach(
+                        AclOperation.DESCRIBE, ResourceType.TOPIC, fetched.topics(), OffsetFetchResponseTopics::name);
+        return fetched.setTopics(fetched.topics().stream()
+                .filter(topic -> named || visible.test(topic.name()))
+                .map(topic -> visible.test(topic.name())
+                        ? topic
+                        : refused(
+                                topic.name(),
+                                topic.partitions().stream()
+                                        .map(OffsetFetchResponsePartitions::partitionIndex)
+                                        .toList(),
+                                Errors.TOPIC_AUTHORIZATION_FAILED.code()))
+                .toList());
     }
 
     private static OffsetFetchResponseGroup withoutEmptyTopics(OffsetFetchResponseGroup group) {
@@ -112,16 +164,20 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
             return fetched;
         }
         return fetched.setTopics(requested.topics().stream()
-                .map(topic -> new OffsetFetchResponseTopics()
-                        .setName(topic.name())
-                        .setPartitions(topic.partitionIndexes().stream()
-                                .map(partition -> new OffsetFetchResponsePartitions()
-                                        .setPartitionIndex(partition)
-                                        .setErrorCode(fetched.errorCode())
-                                        .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)
-                                        .setMetadata(OffsetFetchResponse.NO_METADATA))
-                                .toList()))
+                .map(topic -> refused(topic.name(), topic.partitionIndexes(), fetched.errorCode()))
                 .toList());
+    }
+
+    private static OffsetFetchResponseTopics refused(String topic, List<Integer> partitions, short errorCode) {
+        return new OffsetFetchResponseTopics()
+                .setName(topic)
+                .setPartitions(partitions.stream()
+                        .map(partition -> new OffsetFetchResponsePartitions()
+                                .setPartitionIndex(partition)
+                                .setErrorCode(errorCode)
+                                .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)
+                                .setMetadata(OffsetFetchResponse.NO_METADATA))
+                        .toList());
     }
 
     private void delete(Request request) {
@@ -129,7 +185,7 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
         OffsetDeleteResponse.Builder response = new OffsetDeleteResponse.Builder();
         OffsetDeleteRequestData deletion = new OffsetDeleteRequestData()
                 .setGroupId(body.data().groupId())
-                .setTopics(knownDeletions(body.data(), response));
+                .setTopics(knownDeletions(body.data(), request.access(), response));
         Responses.sendWhenDone(
                 groups.deleteOffsets(request.context(), deletion),
                 request,
@@ -137,13 +193,18 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
     }
 
     private OffsetDeleteRequestTopicCollection knownDeletions(
-            OffsetDeleteRequestData data, OffsetDeleteResponse.Builder response) {
+            OffsetDeleteRequestData data, Access access, OffsetDeleteResponse.Builder response) {
+        Predicate<String> readable =
+                access.allowsEach(AclOperation.READ, ResourceType.TOPIC, data.topics(), OffsetDeleteRequestTopic::name);
+
         MetadataSnapshot now = metadata.current();
         OffsetDeleteRequestTopicCollection known = new OffsetDeleteRequestTopicCollection();
         for (OffsetDeleteRequestTopic topic : data.topics()) {
             List<OffsetDeleteRequestPartition> partitions = new ArrayList<>();
             for (OffsetDeleteRequestPartition partition : topic.partitions()) {
-                if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
+                if (!readable.test(topic.name())) {
+                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.TOPIC_AUTHORIZATION_FAILED);
+                } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
                     partitions.add(partition);
                 } else {
                     response.addPartition(topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);

@@ -3,14 +3,18 @@ package io.regent.broker.api.group;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.protocol.Errors;
@@ -19,6 +23,7 @@ import org.apache.kafka.common.requests.OffsetCommitResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.OffsetFetchResponse.PartitionData;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Serves version 0 of OffsetCommit and OffsetFetch, which keeps offsets in ZooKeeper and can be sent to any broker.
@@ -34,6 +39,9 @@ public record ZooKeeperOffsetsHandler(
 
     void commit(Request request) {
         OffsetCommitRequest body = request.body(OffsetCommitRequest.class);
+        Predicate<String> readable = request.access()
+                .allowsEach(
+                        AclOperation.READ, ResourceType.TOPIC, body.data().topics(), OffsetCommitRequestTopic::name);
         List<CompletableFuture<Outcome<Errors>>> commits = new ArrayList<>();
         body.data()
                 .topics()
@@ -41,7 +49,9 @@ public record ZooKeeperOffsetsHandler(
                     TopicPartition id = new TopicPartition(topic.name(), partition.partitionIndex());
                     String note = partition.committedMetadata();
                     CompletableFuture<Errors> commit;
-                    if (!metadata.current().contains(id)) {
+                    if (!readable.test(topic.name())) {
+                        commit = CompletableFuture.completedFuture(Errors.TOPIC_AUTHORIZATION_FAILED);
+                    } else if (!metadata.current().contains(id)) {
                         commit = CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
                     } else if (note != null && note.length() > maxMetadataLength) {
                         commit = CompletableFuture.completedFuture(Errors.OFFSET_METADATA_TOO_LARGE);
@@ -62,8 +72,14 @@ public record ZooKeeperOffsetsHandler(
 
     void fetch(Request request) {
         OffsetFetchRequest body = request.body(OffsetFetchRequest.class);
+        Access access = request.access();
+        if (!access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, body.groupId())) {
+            throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
+        }
+        Predicate<String> visible =
+                access.allowsEach(AclOperation.DESCRIBE, ResourceType.TOPIC, body.partitions(), TopicPartition::topic);
         List<CompletableFuture<Outcome<PartitionData>>> fetches = body.partitions().stream()
-                .map(id -> fetch(body.groupId(), id).thenApply(found -> new Outcome<>(id, found)))
+                .map(id -> fetch(body.groupId(), id, visible).thenApply(found -> new Outcome<>(id, found)))
                 .toList();
         Responses.sendWhenDone(all(fetches), request, outcomes -> {
             Map<TopicPartition, PartitionData> found =
@@ -72,7 +88,10 @@ public record ZooKeeperOffsetsHandler(
         });
     }
 
-    private CompletableFuture<PartitionData> fetch(String group, TopicPartition id) {
+    private CompletableFuture<PartitionData> fetch(String group, TopicPartition id, Predicate<String> visible) {
+        if (!visible.test(id.topic())) {
+            return CompletableFuture.completedFuture(OffsetFetchResponse.UNAUTHORIZED_PARTITION);
+        }
         if (!metadata.current().contains(id)) {
             return CompletableFuture.completedFuture(OffsetFetchResponse.UNKNOWN_PARTITION);
         }

@@ -8,13 +8,17 @@ import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.serving.RecordDeletion;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsResponse;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Serves DeleteRecords: responds once every live replica has deleted the records, or at the request's timeout
@@ -27,6 +31,8 @@ public record DeleteRecordsHandler(RecordDeletion deletion, MetadataCache metada
     @Override
     public void handle(Request request) {
         DeleteRecordsRequest body = request.body(DeleteRecordsRequest.class);
+        Predicate<String> deletable = request.access()
+                .allowsEach(AclOperation.DELETE, ResourceType.TOPIC, body.data().topics(), DeleteRecordsTopic::name);
         MetadataSnapshot now = metadata.current();
         Map<TopicPartition, Long> offsets = new HashMap<>();
         Map<TopicPartition, DeleteRecordsPartitionResult> results = new HashMap<>();
@@ -34,10 +40,12 @@ public record DeleteRecordsHandler(RecordDeletion deletion, MetadataCache metada
                 .topics()
                 .forEach(topic -> topic.partitions().forEach(requested -> {
                     TopicPartition id = new TopicPartition(topic.name(), requested.partitionIndex());
-                    if (now.contains(id)) {
+                    if (!deletable.test(topic.name())) {
+                        results.put(id, refused(id, Errors.TOPIC_AUTHORIZATION_FAILED));
+                    } else if (now.contains(id)) {
                         offsets.put(id, requested.offset());
                     } else {
-                        results.put(id, unknown(id));
+                        results.put(id, refused(id, Errors.UNKNOWN_TOPIC_OR_PARTITION));
                     }
                 }));
         Responses.sendWhenDone(deletion.delete(offsets, body.data().timeoutMs()), request, deleted -> {
@@ -46,11 +54,11 @@ public record DeleteRecordsHandler(RecordDeletion deletion, MetadataCache metada
         });
     }
 
-    private static DeleteRecordsPartitionResult unknown(TopicPartition id) {
+    private static DeleteRecordsPartitionResult refused(TopicPartition id, Errors error) {
         return new DeleteRecordsPartitionResult()
                 .setPartitionIndex(id.partition())
                 .setLowWatermark(DeleteRecordsResponse.INVALID_LOW_WATERMARK)
-                .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+                .setErrorCode(error.code());
     }
 
     private static DeleteRecordsResponse response(Map<TopicPartition, DeleteRecordsPartitionResult> results) {

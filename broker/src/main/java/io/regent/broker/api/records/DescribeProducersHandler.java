@@ -5,7 +5,9 @@ import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.PartitionRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
@@ -16,6 +18,7 @@ import org.apache.kafka.common.message.DescribeProducersResponseData.TopicRespon
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 
 /**
@@ -30,20 +33,25 @@ public record DescribeProducersHandler(PartitionRegistry partitions) implements 
     public void handle(Request request) {
         DescribeProducersRequest body = request.body(DescribeProducersRequest.class);
         List<TopicResponse> topics = new ArrayList<>();
+        Predicate<String> readable = request.access()
+                .allowsEach(AclOperation.READ, ResourceType.TOPIC, body.data().topics(), TopicRequest::name);
         for (TopicRequest topic : body.data().topics()) {
             topics.add(new TopicResponse()
                     .setName(topic.name())
                     .setPartitions(topic.partitionIndexes().stream()
-                            .map(partition -> describe(new TopicPartition(topic.name(), partition)))
+                            .map(partition -> describe(new TopicPartition(topic.name(), partition), readable))
                             .toList()));
         }
         request.reply(new DescribeProducersResponse(new DescribeProducersResponseData().setTopics(topics)));
     }
 
-    private PartitionResponse describe(TopicPartition id) {
+    private PartitionResponse describe(TopicPartition id, Predicate<String> readable) {
         PartitionResponse response = new PartitionResponse().setPartitionIndex(id.partition());
         try {
             Topic.validate(id.topic());
+            if (!readable.test(id.topic())) {
+                throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
+            }
             return response.setActiveProducers(partitions.requireLog(id).producers().active().values().stream()
                     .map(DescribeProducersHandler::producer)
                     .toList());

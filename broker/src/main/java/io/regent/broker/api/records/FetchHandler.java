@@ -2,26 +2,32 @@ package io.regent.broker.api.records;
 
 import io.regent.broker.api.records.session.FetchContext;
 import io.regent.broker.api.records.session.FetchSessions;
+import io.regent.broker.api.records.session.SessionOwner;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.serving.PendingFetch;
 import io.regent.controller.threads.EssentialThreads;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
@@ -29,6 +35,7 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.replica.ClientMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.ThreadUtils;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.FetchParams;
@@ -101,11 +108,17 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     public void handle(Request request) {
         FetchRequest body = request.body(FetchRequest.class);
         MetadataSnapshot now = metadata.current();
-        FetchContext context = sessions.context(body, now.namesById());
+        Access access = request.access();
+        boolean follower = body.isFromFollower() && access.allowsOnCluster(AclOperation.CLUSTER_ACTION);
+        FetchContext context =
+                sessions.context(body, new SessionOwner(request.context().principal, follower), now.namesById());
+        Predicate<String> readable = readable(access, body, follower, context);
         LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> refused = new LinkedHashMap<>();
         LinkedHashMap<TopicIdPartition, FetchRequest.PartitionData> wanted = new LinkedHashMap<>();
         context.forEach((partition, requested) -> {
-            if (partition.topic() == null) {
+            if (!readable.test(partition.topic())) {
+                refused.put(partition, refusal(partition, Errors.TOPIC_AUTHORIZATION_FAILED));
+            } else if (partition.topic() == null) {
                 refused.put(partition, refusal(partition, Errors.UNKNOWN_TOPIC_ID));
             } else if (!now.contains(partition.topicPartition())) {
                 refused.put(partition, refusal(partition, Errors.UNKNOWN_TOPIC_OR_PARTITION));
@@ -124,6 +137,24 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
             WaitingFetches waiting = body.isFromFollower() ? waitingFollowers : waitingConsumers;
             waiting.add(fetch, WaitingFetches.bytesOf(body, wanted.size() + refused.size()), request::isConnected);
         }
+    }
+
+    /**
+     * The topics that a fetch may read, those of its session included. A replica id is a claim, which gives a broker all topics and
+     * anyone else none. Consumers pass with the null name of an unknown topic id, which has an error of its own.
+     */
+    private static Predicate<String> readable(
+            Access access, FetchRequest body, boolean follower, FetchContext context) {
+        if (follower || !access.isRestricted()) {
+            return topic -> true;
+        }
+        if (body.isFromFollower()) {
+            return topic -> false;
+        }
+        Set<String> topics = new HashSet<>();
+        context.forEach((partition, requested) -> topics.add(partition.topic()));
+        Set<String> allowed = access.allowed(AclOperation.READ, ResourceType.TOPIC, topics);
+        return topic -> topic == null || allowed.contains(topic);
     }
 
     /** Ends its threads once they are idle. An interrupt would close the files that they read. */

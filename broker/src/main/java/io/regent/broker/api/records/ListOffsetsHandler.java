@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -19,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.FileRecords.TimestampAndOffset;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.common.resource.ResourceType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,10 +48,13 @@ public record ListOffsetsHandler(OffsetQueries queries) implements RequestHandle
     public void handle(Request request) {
         ListOffsetsRequest body = request.body(ListOffsetsRequest.class);
         List<ListOffsetsTopicResponse> topics = new ArrayList<>();
+        Predicate<String> visible = request.access()
+                .allowsEach(AclOperation.DESCRIBE, ResourceType.TOPIC, body.topics(), ListOffsetsTopic::name);
         for (ListOffsetsTopic topic : body.topics()) {
             List<ListOffsetsPartitionResponse> partitions = topic.partitions().stream()
-                    .map(requested ->
-                            lookUp(body, new TopicPartition(topic.name(), requested.partitionIndex()), requested))
+                    .map(requested -> visible.test(topic.name())
+                            ? lookUp(body, new TopicPartition(topic.name(), requested.partitionIndex()), requested)
+                            : refused(requested, Errors.TOPIC_AUTHORIZATION_FAILED))
                     .toList();
             topics.add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(partitions));
         }

@@ -1,19 +1,24 @@
 package io.regent.broker.api.records;
 
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.serving.OffsetQueries;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Serves OffsetForLeaderEpoch, which followers and consumers use to find where their data diverges from the leader's
@@ -27,9 +32,14 @@ public record OffsetForLeaderEpochHandler(OffsetQueries offsets) implements Requ
     public void handle(Request request) {
         OffsetsForLeaderEpochRequest body = request.body(OffsetsForLeaderEpochRequest.class);
         OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+        Access access = request.access();
+        Predicate<String> visible = access.unaudited().allowsOnCluster(AclOperation.CLUSTER_ACTION)
+                ? topic -> true
+                : access.allowsEach(
+                        AclOperation.DESCRIBE, ResourceType.TOPIC, body.data().topics(), OffsetForLeaderTopic::topic);
         for (OffsetForLeaderTopic topic : body.data().topics()) {
             List<EpochEndOffset> partitions = topic.partitions().stream()
-                    .map(requested -> endOf(topic.topic(), requested))
+                    .map(requested -> visible.test(topic.topic()) ? endOf(topic.topic(), requested) : denied(requested))
                     .toList();
             response.topics()
                     .add(new OffsetForLeaderTopicResult()
@@ -45,5 +55,11 @@ public record OffsetForLeaderEpochHandler(OffsetQueries offsets) implements Requ
                 : Optional.of(requested.currentLeaderEpoch());
         return offsets.lastOffsetForLeaderEpoch(
                 new TopicPartition(topic, requested.partition()), currentEpoch, requested.leaderEpoch());
+    }
+
+    private static EpochEndOffset denied(OffsetForLeaderPartition requested) {
+        return new EpochEndOffset()
+                .setPartition(requested.partition())
+                .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.broker.api.records;
 
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
@@ -14,7 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
 import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
@@ -41,6 +45,10 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  */
 public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, TransactionVerifier verifier)
         implements RequestHandler {
+    /** A batch's transactional flag is a claim. The handler checks WRITE on each topic. */
+    public static final Rule RULE = Rule.onTransactionalId(ProduceRequest.class, ProduceRequest::transactionalId)
+            .unless(request -> !RequestUtils.hasTransactionalRecords(request.body(ProduceRequest.class)));
+
     /** The client id with which administration tools may write to internal topics. */
     private static final String ADMIN_CLIENT_ID = "__admin_client";
 
@@ -51,12 +59,14 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
         ProduceRequest body = request.body(ProduceRequest.class);
         Map<TopicPartition, PartitionResponse> refused = new HashMap<>();
         Map<TopicPartition, MemoryRecords> accepted = new LinkedHashMap<>();
+        Predicate<String> writable = request.access()
+                .allowsEach(AclOperation.WRITE, ResourceType.TOPIC, body.data().topicData(), TopicProduceData::name);
         for (TopicProduceData topic : body.data().topicData()) {
             for (PartitionProduceData partition : topic.partitionData()) {
                 TopicPartition id = new TopicPartition(topic.name(), partition.index());
-                PartitionResponse refusal = replicas.appends().exists(id)
-                        ? check(partition, body.version())
-                        : new PartitionResponse(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                PartitionResponse refusal = writable.test(topic.name())
+                        ? check(id, partition, body.version())
+                        : new PartitionResponse(Errors.TOPIC_AUTHORIZATION_FAILED);
                 if (refusal == null) {
                     accepted.put(id, (MemoryRecords) partition.records());
                 } else {
@@ -116,7 +126,10 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
     }
 
     /** Null when the records may be appended. */
-    private static PartitionResponse check(PartitionProduceData partition, short version) {
+    private PartitionResponse check(TopicPartition id, PartitionProduceData partition, short version) {
+        if (!replicas.appends().exists(id)) {
+            return new PartitionResponse(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
         try {
             ProduceRequest.validateRecords(version, partition.records());
             return null;

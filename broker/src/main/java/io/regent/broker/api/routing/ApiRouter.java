@@ -9,7 +9,7 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Passes each request to the handler registered for its api key.
+ * Checks the {@link Rule} of each request, and passes it to the handler registered for its api key.
  *
  * <p>Immutable, so any thread may call it. The router itself registers ApiVersions, which advertises exactly the
  * registered api keys, and handlers that refuse SASL requests on PLAINTEXT listeners.
@@ -47,12 +47,21 @@ public final class ApiRouter implements RequestHandler {
 
         private Builder() {}
 
-        /** Registers the handler of one api key; a second handler for the same key is a wiring error. */
-        public Builder register(ApiKeys key, RequestHandler handler) {
-            if (handlers.putIfAbsent(key, handler) != null) {
+        /** Registers the handler of one api key behind its rule; a second handler for the same key is a wiring error. */
+        public Builder register(ApiKeys key, Rule rule, RequestHandler handler) {
+            if (handlers.putIfAbsent(key, guarded(rule, handler)) != null) {
                 throw new IllegalArgumentException("two handlers for api key " + key);
             }
             return this;
+        }
+
+        private static RequestHandler guarded(Rule rule, RequestHandler handler) {
+            return request -> {
+                if (request.access().isRestricted()) {
+                    rule.check(request);
+                }
+                handler.handle(request);
+            };
         }
 
         public ApiRouter build() {

@@ -6,13 +6,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiError;
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.security.authorizer.AclEntry;
 
 /** Helpers of the handlers for responses that are ready later. Stateless; any thread may call it. */
 public final class Responses {
@@ -58,12 +54,5 @@ public final class Responses {
         }
         return done.handle((unused, failure) ->
                 failure == null ? ApiError.NONE : refusal.apply(Errors.maybeUnwrapException(failure)));
-    }
-
-    /** All operations on a type of resource, as a bit field: without ACLs, everyone is authorized to all of them. */
-    public static int allOperations(ResourceType type) {
-        return Utils.to32BitField(Utils.mkSet(AclEntry.supportedOperations(type).stream()
-                .map(AclOperation::code)
-                .toArray(Byte[]::new)));
     }
 }

@@ -156,6 +156,13 @@ public final class AutoTopicCreation {
         Errors error = Errors.forCode(created.errorCode());
         return switch (error) {
             case NONE, TOPIC_ALREADY_EXISTS, REQUEST_TIMED_OUT, NOT_CONTROLLER -> Errors.LEADER_NOT_AVAILABLE;
+            case TOPIC_AUTHORIZATION_FAILED -> {
+                // The client has the right, so it must not get this error.
+                LOG.warn(
+                        "Could not create topic {}: the controller denied this broker's request. Allow the brokers' principal CREATE on the cluster, or add it to super.users.",
+                        created.name());
+                yield Errors.LEADER_NOT_AVAILABLE;
+            }
             default -> {
                 LOG.warn("Could not create topic {}: {} {}", created.name(), error, created.errorMessage());
                 yield error;

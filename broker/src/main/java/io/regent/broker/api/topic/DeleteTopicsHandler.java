@@ -63,12 +63,16 @@ public record DeleteTopicsHandler(LocalController controller, MetadataCache meta
                 && (topic.name() == null || topic.name().isEmpty());
     }
 
-    private static ControllerRequests.TopicRef named(DeleteTopicState topic) {
-        boolean byId = !topic.topicId().equals(Uuid.ZERO_UUID);
-        if (byId && topic.name() != null) {
+    /** @throws InvalidRequestException if the entry has both */
+    static void requireNameOrId(DeleteTopicState topic) {
+        if (!topic.topicId().equals(Uuid.ZERO_UUID) && topic.name() != null) {
             throw new InvalidRequestException("Topic name and topic ID can not both be specified.");
         }
+    }
 
+    private static ControllerRequests.TopicRef named(DeleteTopicState topic) {
+        requireNameOrId(topic);
+        boolean byId = !topic.topicId().equals(Uuid.ZERO_UUID);
         return byId
                 ? ControllerRequests.TopicRef.of(ControllerTypes.topicId(topic.topicId()))
                 : ControllerRequests.TopicRef.of(topic.name());
@@ -106,7 +110,7 @@ public record DeleteTopicsHandler(LocalController controller, MetadataCache meta
         return new DeleteTopicsResponse(new DeleteTopicsResponseData().setResponses(results));
     }
 
-    private static Errors error(ErrorCode fault, short version) {
+    static Errors error(ErrorCode fault, short version) {
         return fault == ErrorCode.TOPIC_DELETION_DISABLED && version < FIRST_WITH_DELETION_DISABLED
                 ? Errors.INVALID_REQUEST
                 : ControllerTypes.error(fault);

@@ -3,12 +3,14 @@ package io.regent.broker.api.topic;
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataResponses;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.SuspectLeaders;
 import io.regent.broker.metadata.UnannouncedTopics;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,9 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -34,6 +39,7 @@ import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -73,7 +79,8 @@ public final class MetadataHandler {
     }
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.METADATA, this::metadata).register(ApiKeys.DESCRIBE_CLUSTER, this::describeCluster);
+        router.register(ApiKeys.METADATA, Rule.IN_HANDLER, this::metadata)
+                .register(ApiKeys.DESCRIBE_CLUSTER, Rule.OPEN, this::describeCluster);
     }
 
     private void metadata(Request request) {
@@ -81,7 +88,7 @@ public final class MetadataHandler {
         checkTopics(body);
         Responses.sendWhenDone(
                 awaitAnnounced(body)
-                        .thenCompose(announced -> leaders.awaitFailover(() -> names(body)))
+                        .thenCompose(announced -> leaders.awaitFailover(() -> names(body, metadata.current())))
                         .thenCompose(settled -> responseTo(request, body)),
                 request,
                 done -> done);
@@ -97,16 +104,21 @@ public final class MetadataHandler {
                 : unannounced.awaitAllAnnounced();
     }
 
-    private Collection<String> names(MetadataRequest body) {
+    private static Collection<String> names(MetadataRequest body, MetadataSnapshot now) {
         if (body.isAllTopics()) {
-            return metadata.current().topicNames();
+            return now.topicNames();
         }
         return body.data().topics().stream()
-                .map(topic -> topic.name() != null
-                        ? Optional.of(topic.name())
-                        : metadata.current().topicName(topic.topicId()))
+                .map(topic -> nameOf(topic, now))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    /** Empty for an unknown id. */
+    private static Optional<String> nameOf(MetadataRequestTopic topic, MetadataSnapshot now) {
+        return topic.topicId().equals(Uuid.ZERO_UUID)
+                ? Optional.ofNullable(topic.name())
+                : now.topicName(topic.topicId());
     }
 
     private CompletableFuture<MetadataResponse> responseTo(Request request, MetadataRequest body) {
@@ -114,11 +126,21 @@ public final class MetadataHandler {
         MetadataResponses describe = new MetadataResponses(now, request.context().listenerName, body.version());
         List<MetadataResponseTopic> topics = new ArrayList<>();
         List<String> missing = new ArrayList<>();
+        Access access = body.isAllTopics() ? request.access().unaudited() : request.access();
+        Predicate<String> visible =
+                access.allowsEach(AclOperation.DESCRIBE, ResourceType.TOPIC, names(body, now), Function.identity());
         if (body.isAllTopics()) {
-            topics.addAll(describe.topics(now.topicNames()));
+            topics.addAll(
+                    describe.topics(now.topicNames().stream().filter(visible).toList()));
         } else {
             for (MetadataRequestTopic topic : distinct(body)) {
-                describe(topic, now, describe).ifPresentOrElse(topics::add, () -> missing.add(topic.name()));
+                if (nameOf(topic, now).filter(visible.negate()).isPresent()) {
+                    // Only what the request said: neither the name of an id, nor whether a name exists.
+                    topics.add(erroneous(Errors.TOPIC_AUTHORIZATION_FAILED, topic.name(), topic.topicId())
+                            .setIsInternal(false));
+                } else {
+                    describe(topic, now, describe).ifPresentOrElse(topics::add, () -> missing.add(topic.name()));
+                }
             }
         }
         return missingTopics(request, body, missing).thenApply(errors -> {
@@ -178,10 +200,15 @@ public final class MetadataHandler {
             }
         }
         if (autoCreate && body.allowAutoTopicCreation() && !missing.isEmpty()) {
-            return creation.create(missing, request::admitMutation).thenApply(created -> {
-                errors.putAll(created);
-                return errors;
-            });
+            Predicate<String> creatable = TopicRightsHandler.creatable(request.access(), missing);
+            missing.stream()
+                    .filter(creatable.negate())
+                    .forEach(topic -> errors.put(topic, Errors.TOPIC_AUTHORIZATION_FAILED));
+            return creation.create(missing.stream().filter(creatable).toList(), request::admitMutation)
+                    .thenApply(created -> {
+                        errors.putAll(created);
+                        return errors;
+                    });
         }
         for (String topic : missing) {
             boolean valid = AutoTopicCreation.isValid(topic);
@@ -201,13 +228,15 @@ public final class MetadataHandler {
     private MetadataResponse response(Request request, MetadataRequest body, List<MetadataResponseTopic> topics) {
         int clusterOperations = MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED;
         if (body.data().includeClusterAuthorizedOperations() && body.version() <= LAST_WITH_CLUSTER_OPERATIONS) {
-            clusterOperations = Responses.allOperations(ResourceType.CLUSTER);
+            clusterOperations = clusterOperations(request.access());
         }
         if (body.data().includeTopicAuthorizedOperations()) {
-            int topicOperations = Responses.allOperations(ResourceType.TOPIC);
+            Access access = request.access();
             topics.stream()
-                    .filter(topic -> topic.name() != null)
-                    .forEach(topic -> topic.setTopicAuthorizedOperations(topicOperations));
+                    .filter(topic ->
+                            topic.name() != null && topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                    .forEach(topic ->
+                            topic.setTopicAuthorizedOperations(access.operationsOn(ResourceType.TOPIC, topic.name())));
         }
         MetadataSnapshot now = metadata.current();
         return MetadataResponse.prepareResponse(
@@ -218,6 +247,12 @@ public final class MetadataHandler {
                 controllerId(now),
                 topics,
                 clusterOperations);
+    }
+
+    private static int clusterOperations(Access access) {
+        return access.allowsOnCluster(AclOperation.DESCRIBE)
+                ? access.operationsOn(ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+                : 0;
     }
 
     private static List<Node> nodes(MetadataSnapshot now, ListenerName listener) {
@@ -254,7 +289,7 @@ public final class MetadataHandler {
                 .setControllerId(controllerId(now))
                 .setBrokers(brokers);
         if (body.data().includeClusterAuthorizedOperations()) {
-            response.setClusterAuthorizedOperations(Responses.allOperations(ResourceType.CLUSTER));
+            response.setClusterAuthorizedOperations(clusterOperations(request.access()));
         }
         request.reply(new DescribeClusterResponse(response));
     }

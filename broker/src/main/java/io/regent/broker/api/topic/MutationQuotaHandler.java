@@ -152,7 +152,7 @@ public record MutationQuotaHandler(RequestHandler handler, MetadataCache metadat
                 .orElse(0);
     }
 
-    /** Runs the handler on a different request body for the same client. */
+    /** Runs the handler on a different request body for the same client, whose rights have been checked already. */
     private <T extends AbstractResponse> CompletableFuture<T> pass(
             Request request, AbstractRequest body, Class<T> type) {
         CapturedResponse captured = new CapturedResponse(new CompletableFuture<>());

@@ -4,6 +4,7 @@ import io.regent.broker.api.controller.ControllerTypes;
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.network.Request;
 import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.event.ControllerResponse;
@@ -18,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse;
@@ -42,8 +44,8 @@ import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
 public record ReassignmentHandler(LocalController controller) {
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, this::alter)
-                .register(ApiKeys.LIST_PARTITION_REASSIGNMENTS, this::list);
+        router.register(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, Rule.onCluster(AclOperation.ALTER), this::alter)
+                .register(ApiKeys.LIST_PARTITION_REASSIGNMENTS, Rule.onCluster(AclOperation.DESCRIBE), this::list);
     }
 
     private void alter(Request request) {

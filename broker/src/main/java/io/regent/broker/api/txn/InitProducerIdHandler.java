@@ -1,11 +1,13 @@
 package io.regent.broker.api.txn;
 
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.broker.txn.TransactionRequests;
 import java.util.Optional;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -13,6 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
 /**
@@ -22,6 +25,14 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
  * <p>Any request thread may call it.
  */
 public record InitProducerIdHandler(ProducerIds ids, TransactionRequests transactions) implements RequestHandler {
+    /** WRITE on the transactional id; without one, IDEMPOTENT_WRITE on the cluster or WRITE on any topic. */
+    public static final Rule RULE = Rule.onTransactionalId(
+                    InitProducerIdRequest.class, body -> body.data().transactionalId())
+            .unless(request -> !isTransactional(request))
+            .and(Rule.onCluster(AclOperation.IDEMPOTENT_WRITE)
+                    .unless(request -> isTransactional(request)
+                            || request.access().allowsOnAny(AclOperation.WRITE, ResourceType.TOPIC)));
+
     private static final short FIRST_WITH_FENCED = 4;
 
     @Override
@@ -52,5 +63,9 @@ public record InitProducerIdHandler(ProducerIds ids, TransactionRequests transac
                 responseData -> new InitProducerIdResponse(responseData.setErrorCode(
                         FencedError.of(Errors.forCode(responseData.errorCode()), request, FIRST_WITH_FENCED)
                                 .code())));
+    }
+
+    private static boolean isTransactional(Request request) {
+        return request.body(InitProducerIdRequest.class).data().transactionalId() != null;
     }
 }

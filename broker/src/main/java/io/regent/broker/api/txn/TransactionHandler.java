@@ -2,6 +2,7 @@ package io.regent.broker.api.txn;
 
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -14,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
@@ -33,6 +36,7 @@ import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 import org.apache.kafka.common.requests.EndTxnRequest;
 import org.apache.kafka.common.requests.EndTxnResponse;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
 /**
@@ -45,15 +49,35 @@ public record TransactionHandler(TransactionRequests transactions, GroupRequests
     private static final short FIRST_WITH_FENCED = 2;
     private static final short FIRST_OF_BROKERS = 4;
 
+    /** A producer also needs WRITE on each topic, which the handler checks. */
+    private static final Rule ADD_PARTITIONS = Rule.BROKERS
+            .unless(request -> !isOfBroker(request))
+            .and(Rule.onTransactionalId(
+                            AddPartitionsToTxnRequest.class, body -> body.data().v3AndBelowTransactionalId())
+                    .unless(TransactionHandler::isOfBroker));
+
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.ADD_PARTITIONS_TO_TXN, new WhileConnected(this::addPartitions))
-                .register(ApiKeys.ADD_OFFSETS_TO_TXN, new WhileConnected(this::addOffsets))
-                .register(ApiKeys.END_TXN, new WhileConnected(this::end));
+        router.register(ApiKeys.ADD_PARTITIONS_TO_TXN, ADD_PARTITIONS, new WhileConnected(this::addPartitions))
+                .register(
+                        ApiKeys.ADD_OFFSETS_TO_TXN,
+                        Rule.onTransactionalId(
+                                        AddOffsetsToTxnRequest.class,
+                                        body -> body.data().transactionalId())
+                                .and(Rule.onGroup(
+                                        AclOperation.READ,
+                                        AddOffsetsToTxnRequest.class,
+                                        body -> body.data().groupId())),
+                        new WhileConnected(this::addOffsets))
+                .register(
+                        ApiKeys.END_TXN,
+                        Rule.onTransactionalId(
+                                EndTxnRequest.class, body -> body.data().transactionalId()),
+                        new WhileConnected(this::end));
     }
 
     private void addPartitions(Request request) {
         AddPartitionsToTxnRequest sent = request.body(AddPartitionsToTxnRequest.class);
-        boolean ofBroker = request.header().apiVersion() >= FIRST_OF_BROKERS;
+        boolean ofBroker = isOfBroker(request);
         AddPartitionsToTxnRequest body = ofBroker ? sent : sent.normalizeRequest();
         Map<String, List<TopicPartition>> partitions = body.partitionsByTransaction();
         List<CompletableFuture<AddPartitionsToTxnResult>> results = new ArrayList<>();
@@ -69,6 +93,10 @@ public record TransactionHandler(TransactionRequests transactions, GroupRequests
                 CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)),
                 request,
                 done -> response(results.stream().map(CompletableFuture::join).toList(), ofBroker));
+    }
+
+    private static boolean isOfBroker(Request addPartitions) {
+        return addPartitions.header().apiVersion() >= FIRST_OF_BROKERS;
     }
 
     private static ProducerIdAndEpoch producer(AddPartitionsToTxnTransaction transaction) {
@@ -90,10 +118,14 @@ public record TransactionHandler(TransactionRequests transactions, GroupRequests
     private CompletableFuture<Map<TopicPartition, Errors>> add(
             AddPartitionsToTxnTransaction transaction, Set<TopicPartition> wanted, Request request) {
         MetadataSnapshot now = metadata.current();
-        boolean ofBroker = request.header().apiVersion() >= FIRST_OF_BROKERS;
+        Predicate<String> writable = isOfBroker(request)
+                ? topic -> true
+                : request.access()
+                        .allowsEach(AclOperation.WRITE, ResourceType.TOPIC, wanted, TopicPartition::topic)
+                        .and(topic -> !Topic.isInternal(topic));
         Map<TopicPartition, Errors> refused = new LinkedHashMap<>();
         for (TopicPartition partition : wanted) {
-            if (!ofBroker && Topic.isInternal(partition.topic())) {
+            if (!writable.test(partition.topic())) {
                 refused.put(partition, Errors.TOPIC_AUTHORIZATION_FAILED);
             } else if (!now.contains(partition)) {
                 refused.put(partition, Errors.UNKNOWN_TOPIC_OR_PARTITION);

@@ -1,9 +1,11 @@
 package io.regent.broker.api.txn;
 
 import io.regent.broker.api.routing.Responses;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.txn.TransactionVerifier;
@@ -11,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
@@ -20,6 +24,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
@@ -31,6 +36,14 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  */
 public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier verifier, MetadataCache metadata)
         implements RequestHandler {
+    /** The handler also checks READ on each topic. */
+    public static final Rule RULE = Rule.onTransactionalId(
+                    TxnOffsetCommitRequest.class, body -> body.data().transactionalId())
+            .and(Rule.onGroup(
+                    AclOperation.READ,
+                    TxnOffsetCommitRequest.class,
+                    body -> body.data().groupId()));
+
     private static final short FIRST_WITH_LOADING = 2;
     private static final short FIRST_WITH_ABORTABLE = 4;
 
@@ -39,7 +52,7 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
         TxnOffsetCommitRequestData data =
                 request.body(TxnOffsetCommitRequest.class).data();
         TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
-        List<TxnOffsetCommitRequestTopic> known = known(data, response);
+        List<TxnOffsetCommitRequestTopic> known = known(data, request.access(), response);
         if (known.isEmpty()) {
             request.reply(response.build());
             return;
@@ -52,13 +65,18 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
     }
 
     private List<TxnOffsetCommitRequestTopic> known(
-            TxnOffsetCommitRequestData data, TxnOffsetCommitResponse.Builder response) {
+            TxnOffsetCommitRequestData data, Access access, TxnOffsetCommitResponse.Builder response) {
+        Predicate<String> readable = access.allowsEach(
+                AclOperation.READ, ResourceType.TOPIC, data.topics(), TxnOffsetCommitRequestTopic::name);
+
         MetadataSnapshot now = metadata.current();
         List<TxnOffsetCommitRequestTopic> known = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic topic : data.topics()) {
             List<TxnOffsetCommitRequestPartition> partitions = new ArrayList<>();
             for (TxnOffsetCommitRequestPartition partition : topic.partitions()) {
-                if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
+                if (!readable.test(topic.name())) {
+                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.TOPIC_AUTHORIZATION_FAILED);
+                } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
                     partitions.add(partition);
                 } else {
                     response.addPartition(topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);

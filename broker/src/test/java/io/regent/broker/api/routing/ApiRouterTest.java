@@ -91,7 +91,7 @@ class ApiRouterTest {
         kafkasHighest().keySet().stream()
                 .map(ApiKeys::forId)
                 .filter(key -> key != ApiKeys.API_VERSIONS)
-                .forEach(key -> builder.register(key, UNUSED));
+                .forEach(key -> builder.register(key, Rule.OPEN, UNUSED));
         builder.build().handle(request(apiVersions()));
         ApiVersionsResponse response = (ApiVersionsResponse) answer.response;
         assertThat(response.data().apiKeys()).allMatch(version -> version.minVersion() == 0);
@@ -102,8 +102,9 @@ class ApiRouterTest {
 
     @Test
     void onlyWhatHasAHandlerIsAdvertised() {
-        ApiRouter router =
-                ApiRouter.builder().register(ApiKeys.METADATA, UNUSED).build();
+        ApiRouter router = ApiRouter.builder()
+                .register(ApiKeys.METADATA, Rule.OPEN, UNUSED)
+                .build();
         router.handle(request(apiVersions()));
         ApiVersionsResponse response = (ApiVersionsResponse) answer.response;
         assertThat(response.data().apiKeys())
@@ -136,7 +137,8 @@ class ApiRouterTest {
 
     @Test
     void twoHandlersForOneKeyAreAWiringError() {
-        ApiRouter.Builder builder = ApiRouter.builder().register(ApiKeys.FETCH, UNUSED);
-        assertThatThrownBy(() -> builder.register(ApiKeys.FETCH, UNUSED)).hasMessageContaining("FETCH");
+        ApiRouter.Builder builder = ApiRouter.builder().register(ApiKeys.FETCH, Rule.OPEN, UNUSED);
+        assertThatThrownBy(() -> builder.register(ApiKeys.FETCH, Rule.OPEN, UNUSED))
+                .hasMessageContaining("FETCH");
     }
 }

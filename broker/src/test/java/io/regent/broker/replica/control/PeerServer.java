@@ -1,6 +1,7 @@
 package io.regent.broker.replica.control;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Rule;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestServer;
 import io.regent.broker.network.TestServer;
@@ -51,9 +52,9 @@ public final class PeerServer implements AutoCloseable {
         this.server = new RequestServer(TestServer.config(Map.of("num.network.threads", "1", "num.io.threads", "2")));
         server.bind();
         server.serve(ApiRouter.builder()
-                .register(ApiKeys.API_VERSIONS, this::versions)
-                .register(ApiKeys.FETCH, this::fetch)
-                .register(ApiKeys.LIST_OFFSETS, this::listOffsets)
+                .register(ApiKeys.API_VERSIONS, Rule.OPEN, this::versions)
+                .register(ApiKeys.FETCH, Rule.OPEN, this::fetch)
+                .register(ApiKeys.LIST_OFFSETS, Rule.OPEN, this::listOffsets)
                 .build());
     }
 

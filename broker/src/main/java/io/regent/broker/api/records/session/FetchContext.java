@@ -57,7 +57,7 @@ public sealed interface FetchContext {
             FetchSessions sessions,
             Map<TopicIdPartition, FetchRequest.PartitionData> requested,
             boolean usesTopicIds,
-            boolean fromFollower)
+            SessionOwner owner)
             implements FetchContext {
         @Override
         public void forEach(BiConsumer<TopicIdPartition, FetchRequest.PartitionData> action) {

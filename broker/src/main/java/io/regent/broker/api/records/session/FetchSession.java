@@ -44,6 +44,8 @@ class FetchSession {
     }
 
     final int id;
+    final SessionOwner owner;
+
     /** True for sessions of followers. */
     final boolean privileged;
 
@@ -54,9 +56,10 @@ class FetchSession {
     private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
     private final Map<Key, CachedPartition> partitions = new LinkedHashMap<>();
 
-    FetchSession(int id, boolean privileged, boolean usesTopicIds, long nowMs) {
+    FetchSession(int id, SessionOwner owner, boolean usesTopicIds, long nowMs) {
         this.id = id;
-        this.privileged = privileged;
+        this.owner = owner;
+        this.privileged = owner.follower();
         this.usesTopicIds = usesTopicIds;
         this.creationMs = nowMs;
     }

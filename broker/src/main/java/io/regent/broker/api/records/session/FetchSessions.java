@@ -48,26 +48,28 @@ public final class FetchSessions implements AutoCloseable {
     }
 
     /** Combines a request with its session; the session, if any, moves to its next epoch. */
-    public FetchContext context(FetchRequest request, Map<Uuid, String> namesById) {
+    public FetchContext context(FetchRequest request, SessionOwner sender, Map<Uuid, String> namesById) {
         Map<TopicIdPartition, FetchRequest.PartitionData> requested = request.fetchData(namesById);
         FetchMetadata metadata = request.metadata();
         boolean usesTopicIds = request.version() >= 13;
         if (!metadata.isFull()) {
-            return incremental(metadata, requested, request.forgottenTopics(namesById), usesTopicIds, namesById);
+            return incremental(
+                    metadata, sender, requested, request.forgottenTopics(namesById), usesTopicIds, namesById);
         }
-        remove(metadata.sessionId());
+        remove(metadata.sessionId(), sender);
         return metadata.epoch() == FetchMetadata.FINAL_EPOCH
                 ? new FetchContext.Sessionless(requested)
-                : new FetchContext.Full(this, requested, usesTopicIds, request.isFromFollower());
+                : new FetchContext.Full(this, requested, usesTopicIds, sender);
     }
 
     private FetchContext incremental(
             FetchMetadata metadata,
+            SessionOwner sender,
             Map<TopicIdPartition, FetchRequest.PartitionData> requested,
             List<TopicIdPartition> forgotten,
             boolean usesTopicIds,
             Map<Uuid, String> namesById) {
-        FetchSession session = find(metadata.sessionId()).orElse(null);
+        FetchSession session = find(metadata.sessionId(), sender).orElse(null);
         if (session == null) {
             return new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
         }
@@ -79,7 +81,7 @@ public final class FetchSessions implements AutoCloseable {
             return new FetchContext.Refused(Errors.INVALID_FETCH_SESSION_EPOCH);
         }
         if (usage.get().partitions() == 0) {
-            remove(session.id);
+            remove(session.id, sender);
             return new FetchContext.Sessionless(requested);
         }
         return keep(session, usage.get())
@@ -97,8 +99,7 @@ public final class FetchSessions implements AutoCloseable {
     }
 
     private synchronized Optional<FetchSession> add(FetchContext.Full fetch, Usage usage) {
-        FetchSession session =
-                new FetchSession(newId(), fetch.fromFollower(), fetch.usesTopicIds(), usage.lastUsedMs());
+        FetchSession session = new FetchSession(newId(), fetch.owner(), fetch.usesTopicIds(), usage.lastUsedMs());
         return cache.put(session, usage) ? Optional.of(session) : Optional.empty();
     }
 
@@ -115,12 +116,14 @@ public final class FetchSessions implements AutoCloseable {
         return cache.find(session.id).equals(Optional.of(session)) && cache.put(session, usage);
     }
 
-    private synchronized Optional<FetchSession> find(int sessionId) {
-        return cache.find(sessionId);
+    private synchronized Optional<FetchSession> find(int sessionId, SessionOwner sender) {
+        return cache.find(sessionId).filter(session -> session.owner.equals(sender));
     }
 
-    private synchronized void remove(int sessionId) {
-        cache.remove(sessionId);
+    private synchronized void remove(int sessionId, SessionOwner sender) {
+        if (find(sessionId, sender).isPresent()) {
+            cache.remove(sessionId);
+        }
     }
 
     private synchronized int size() {

@@ -20,6 +20,7 @@ import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +52,7 @@ class FetchSessionsTest {
     void anIncrementalFetchReadsAllPartitionsAndReturnsOnlyChanges() {
         int id = open(false, 0, 1, 2);
 
-        FetchContext context = sessions.context(request(id, 1, false), NAMES);
+        FetchContext context = context(request(id, 1, false), NAMES);
         List<Integer> askedFor = partitionsOf(context);
         FetchResponse response = context.respond(answers(context, 1));
 
@@ -61,12 +62,27 @@ class FetchSessionsTest {
     }
 
     @Test
+    void onlyItsOwnerCanUseOrCloseASession() {
+        int id = open(true, 0);
+        KafkaPrincipal other = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "other");
+
+        for (SessionOwner stranger :
+                List.of(new SessionOwner(other, true), new SessionOwner(KafkaPrincipal.ANONYMOUS, false))) {
+            assertThat(sessions.context(request(id, 1, true), stranger, NAMES))
+                    .isEqualTo(new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND));
+            sessions.context(request(id, FetchMetadata.FINAL_EPOCH, true), stranger, NAMES);
+        }
+
+        assertThat(partitionsOf(context(request(id, 1, true), NAMES))).containsExactly(0);
+    }
+
+    @Test
     void aPartitionWithRecordsIsServedLastTheNextTime() {
         int id = open(false, 0, 1, 2);
-        FetchContext first = sessions.context(request(id, 1, false), NAMES);
+        FetchContext first = context(request(id, 1, false), NAMES);
         first.respond(answers(first, 0));
 
-        FetchContext second = sessions.context(request(id, 2, false), NAMES);
+        FetchContext second = context(request(id, 2, false), NAMES);
 
         assertThat(partitionsOf(second)).containsExactly(1, 2, 0);
     }
@@ -89,7 +105,7 @@ class FetchSessionsTest {
                 .removed(List.of(partition(0)))
                 .build(WITH_IDS);
 
-        assertThat(partitionsOf(sessions.context(change, NAMES))).containsExactly(1, 5);
+        assertThat(partitionsOf(context(change, NAMES))).containsExactly(1, 5);
     }
 
     @Test
@@ -108,19 +124,19 @@ class FetchSessionsTest {
     void aFinalFetchClosesTheSession() {
         int id = open(false, 0);
 
-        sessions.context(request(id, FetchMetadata.FINAL_EPOCH, false, 0), NAMES);
+        context(request(id, FetchMetadata.FINAL_EPOCH, false, 0), NAMES);
 
         assertThat(refusal(request(id, 1, false))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
 
     @Test
     void aTopicIdIsResolvedOnceItsNameIsKnown() {
-        FetchContext first = sessions.context(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0), Map.of());
+        FetchContext first = context(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0), Map.of());
         List<String> names = new ArrayList<>();
         first.forEach((partition, requested) -> names.add(partition.topic()));
         int id = first.respond(answers(first)).sessionId();
 
-        FetchContext second = sessions.context(request(id, 1, false), NAMES);
+        FetchContext second = context(request(id, 1, false), NAMES);
         second.forEach((partition, requested) -> names.add(partition.topic()));
 
         assertThat(names).containsExactly(null, "orders");
@@ -174,7 +190,7 @@ class FetchSessionsTest {
     void aConsumerWhosePartitionsDoNotFitIsServedWithoutASession() {
         open(false, 0, 1, 2, 3);
 
-        FetchContext context = sessions.context(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0, 1, 2), NAMES);
+        FetchContext context = context(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0, 1, 2), NAMES);
         FetchResponse response = context.respond(answers(context, 1));
 
         assertThat(response.error()).isEqualTo(Errors.NONE);
@@ -208,7 +224,7 @@ class FetchSessionsTest {
         var requested = Map.of(
                 new TopicPartition("x".repeat(MAX_PARTITIONS * FetchSession.PARTITION_BYTES), 0),
                 new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1000, Optional.empty()));
-        FetchContext context = sessions.context(
+        FetchContext context = context(
                 FetchRequest.Builder.forConsumer(WITHOUT_IDS, 0, 1, requested)
                         .metadata(FetchMetadata.INITIAL)
                         .build(WITHOUT_IDS),
@@ -218,20 +234,19 @@ class FetchSessionsTest {
     }
 
     private int open(boolean follower, int... partitions) {
-        FetchContext context =
-                sessions.context(request(FetchMetadata.INVALID_SESSION_ID, 0, follower, partitions), NAMES);
+        FetchContext context = context(request(FetchMetadata.INVALID_SESSION_ID, 0, follower, partitions), NAMES);
         return context.respond(answers(context)).sessionId();
     }
 
     private List<Integer> respond(int id, int epoch, Errors error) {
-        FetchContext context = sessions.context(request(id, epoch, false), NAMES);
+        FetchContext context = context(request(id, epoch, false), NAMES);
         Map<TopicIdPartition, FetchResponseData.PartitionData> answers = answers(context);
         answers.values().forEach(answer -> answer.setErrorCode(error.code()));
         return partitionsOf(context.respond(answers));
     }
 
     private Errors refusal(FetchRequest request) {
-        return sessions.context(request, NAMES).respond(Map.of()).error();
+        return context(request, NAMES).respond(Map.of()).error();
     }
 
     private static FetchRequest request(int id, int epoch, boolean follower, int... partitions) {
@@ -285,5 +300,9 @@ class FetchSessionsTest {
                 .flatMap(topic -> topic.partitions().stream())
                 .map(FetchResponseData.PartitionData::partitionIndex)
                 .toList();
+    }
+
+    private FetchContext context(FetchRequest request, Map<Uuid, String> names) {
+        return sessions.context(request, new SessionOwner(KafkaPrincipal.ANONYMOUS, request.isFromFollower()), names);
     }
 }

@@ -3,6 +3,7 @@ package io.regent.broker.api.records.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.api.records.session.FetchSession.Usage;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
 
 class SessionCacheTest {
@@ -54,7 +55,7 @@ class SessionCacheTest {
     }
 
     private FetchSession session(boolean follower, long creationMs) {
-        return new FetchSession(++lastId, follower, true, creationMs) {
+        return new FetchSession(++lastId, new SessionOwner(KafkaPrincipal.ANONYMOUS, follower), true, creationMs) {
             @Override
             Usage usage() {
                 inspections++;

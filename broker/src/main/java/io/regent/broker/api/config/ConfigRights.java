@@ -1,0 +1,28 @@
+package io.regent.broker.api.config;
+
+import io.regent.broker.network.Access;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Rights to configurations: a topic's belongs to the topic, every other to the cluster. Stateless. */
+final class ConfigRights {
+    private ConfigRights() {}
+
+    /**
+     * A resource of an unknown type passes: it is refused as invalid, whoever names it.
+     *
+     * @throws AuthorizationException if the operation is not allowed
+     */
+    static void require(Access access, AclOperation operation, ConfigResource.Type type, String name) {
+        if (type == ConfigResource.Type.TOPIC) {
+            if (!access.allows(operation, ResourceType.TOPIC, name)) {
+                throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
+            }
+        } else if (type != ConfigResource.Type.UNKNOWN && !access.allowsOnCluster(operation)) {
+            throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+        }
+    }
+}

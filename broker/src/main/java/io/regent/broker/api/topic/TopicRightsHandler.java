@@ -1,0 +1,193 @@
+package io.regent.broker.api.topic;
+
+import io.regent.broker.api.controller.LocalController;
+import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.network.Access;
+import io.regent.broker.network.Request;
+import io.regent.broker.network.RequestHandler;
+import io.regent.controller.event.ErrorCode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreatePartitionsRequest;
+import org.apache.kafka.common.requests.CreatePartitionsResponse;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
+import org.apache.kafka.common.requests.CreateTopicsResponse;
+import org.apache.kafka.common.requests.DeleteTopicsRequest;
+import org.apache.kafka.common.requests.DeleteTopicsResponse;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Authorizes CreateTopics, CreatePartitions and DeleteTopics. It passes on the topics that the sender may change, and adds errors for the
+ * others to the response. Checks of existence and configuration, policies and quotas therefore never see a denied topic.
+ *
+ * <p>Any request thread may call it.
+ *
+ * @param deletionEnabled delete.topic.enable
+ */
+public record TopicRightsHandler(
+        RequestHandler handler, LocalController controller, MetadataCache metadata, boolean deletionEnabled)
+        implements RequestHandler {
+    private static final Errors DENIED = Errors.TOPIC_AUTHORIZATION_FAILED;
+
+    @Override
+    public void handle(Request request) {
+        if (!request.access().isRestricted()) {
+            handler.handle(request);
+            return;
+        }
+        controller.requireActive();
+        handler.handle(
+                switch (request.body()) {
+                    case CreateTopicsRequest body -> createTopics(request, body);
+                    case CreatePartitionsRequest body -> createPartitions(request, body);
+                    default -> deleteTopics(request, request.body(DeleteTopicsRequest.class));
+                });
+    }
+
+    /** CREATE on the cluster covers all topics. */
+    static Predicate<String> creatable(Access access, Collection<String> topics) {
+        return access.unaudited().allowsOnCluster(AclOperation.CREATE)
+                ? topic -> true
+                : access.allowsEach(AclOperation.CREATE, ResourceType.TOPIC, topics, Function.identity());
+    }
+
+    private static Request createTopics(Request request, CreateTopicsRequest body) {
+        List<String> names =
+                body.data().topics().stream().map(CreatableTopic::name).toList();
+        Set<String> repeated = repeated(names);
+        Predicate<String> creatable = creatable(request.access(), names);
+        Predicate<String> describable = request.access()
+                .unaudited()
+                .allowsEach(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, names, Function.identity());
+        CreateTopicsRequestData allowed = body.data().duplicate();
+        allowed.topics().removeIf(topic -> !creatable.test(topic.name()));
+        return request.narrowedTo(new CreateTopicsRequest(allowed, body.version()), response -> {
+            Collection<CreatableTopicResult> results =
+                    ((CreateTopicsResponse) response).data().topics();
+            names.stream().filter(creatable.negate()).forEach(name -> {
+                Errors error = repeated.contains(name) || name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
+                        ? Errors.INVALID_REQUEST
+                        : DENIED;
+                results.add(new CreatableTopicResult()
+                        .setName(name)
+                        .setErrorCode(error.code())
+                        .setErrorMessage(error.message()));
+            });
+            results.stream()
+                    .filter(result -> !describable.test(result.name()))
+                    .filter(result -> result.errorCode() == Errors.NONE.code()
+                            || result.errorCode() == DENIED.code()
+                            || repeated.contains(result.name()))
+                    .forEach(TopicRightsHandler::hideConfigs);
+            return response;
+        });
+    }
+
+    private static void hideConfigs(CreatableTopicResult result) {
+        result.setTopicConfigErrorCode(DENIED.code())
+                .setConfigs(List.of())
+                .setNumPartitions(CreateTopicsRequest.NO_NUM_PARTITIONS)
+                .setReplicationFactor(CreateTopicsRequest.NO_REPLICATION_FACTOR)
+                .setTopicId(Uuid.ZERO_UUID);
+    }
+
+    private static Request createPartitions(Request request, CreatePartitionsRequest body) {
+        List<String> names =
+                body.data().topics().stream().map(CreatePartitionsTopic::name).toList();
+        Set<String> repeated = repeated(names);
+        Predicate<String> alterable =
+                request.access().allowsEach(AclOperation.ALTER, ResourceType.TOPIC, names, Function.identity());
+        CreatePartitionsRequestData allowed = body.data().duplicate();
+        allowed.topics().removeIf(topic -> !alterable.test(topic.name()));
+        Stream<CreatePartitionsTopicResult> refused = names.stream()
+                .distinct()
+                .filter(alterable.negate())
+                .map(name -> {
+                    Errors error = repeated.contains(name) ? Errors.INVALID_REQUEST : DENIED;
+                    return new CreatePartitionsTopicResult()
+                            .setName(name)
+                            .setErrorCode(error.code())
+                            .setErrorMessage(error.message());
+                });
+        return request.narrowedTo(new CreatePartitionsRequest.Builder(allowed).build(body.version()), response -> {
+            CreatePartitionsResponseData data = ((CreatePartitionsResponse) response).data();
+            data.setResults(Stream.concat(data.results().stream(), refused).toList());
+            return response;
+        });
+    }
+
+    private static Set<String> repeated(List<String> names) {
+        Set<String> seen = new HashSet<>();
+        return names.stream().filter(name -> !seen.add(name)).collect(Collectors.toSet());
+    }
+
+    private Request deleteTopics(Request request, DeleteTopicsRequest body) {
+        if (!deletionEnabled) {
+            throw DeleteTopicsHandler.error(ErrorCode.TOPIC_DELETION_DISABLED, body.version())
+                    .exception();
+        }
+        body.topics().forEach(DeleteTopicsHandler::requireNameOrId);
+        MetadataSnapshot now = metadata.current();
+        DeleteTopicsRequestData allowed =
+                new DeleteTopicsRequestData().setTimeoutMs(body.data().timeoutMs());
+        List<DeletableTopicResult> refused = new ArrayList<>();
+        for (DeleteTopicState topic : body.topics()) {
+            Optional<DeletableTopicResult> refusal = refusal(topic, now, request.access());
+            if (refusal.isPresent()) {
+                refused.add(refusal.get());
+            } else if (body.data().topicNames().isEmpty()) {
+                allowed.topics().add(topic);
+            } else {
+                allowed.topicNames().add(topic.name());
+            }
+        }
+        return request.narrowedTo(new DeleteTopicsRequest.Builder(allowed).build(body.version()), response -> {
+            ((DeleteTopicsResponse) response).data().responses().addAll(refused);
+            return response;
+        });
+    }
+
+    /** An id that this broker cannot resolve is not passed on: the controller may know it already, and would delete its topic unchecked. */
+    private static Optional<DeletableTopicResult> refusal(DeleteTopicState topic, MetadataSnapshot now, Access access) {
+        DeletableTopicResult result = new DeletableTopicResult()
+                .setName(topic.name())
+                .setTopicId(topic.topicId())
+                .setErrorCode(DENIED.code());
+        if (!topic.topicId().equals(Uuid.ZERO_UUID)) {
+            Optional<String> name = now.topicName(topic.topicId());
+            if (name.isEmpty()) {
+                return Optional.of(result.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
+            }
+            if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name.get())) {
+                return Optional.of(result);
+            }
+            result.setName(name.get());
+        }
+        return access.allows(AclOperation.DELETE, ResourceType.TOPIC, result.name())
+                ? Optional.empty()
+                : Optional.of(result);
+    }
+}

@@ -4,6 +4,7 @@ import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.config.LogbackLoggers;
 import io.regent.broker.api.controller.ControllerOnlyHandler;
 import io.regent.broker.client.ControllerChannel;
+import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.BrokerIdentity;
 import io.regent.broker.cluster.BrokerMetrics;
 import io.regent.broker.cluster.ClusterConnection;
@@ -98,6 +99,7 @@ final class BrokerAssembly {
             ClusterConnection cluster,
             BrokerRegistration registration,
             NodeRegistration registrar,
+            OutgoingSecurity outgoing,
             BrokerMetrics metrics) {
         int id() {
             return registration.id();
@@ -223,7 +225,8 @@ final class BrokerAssembly {
         String id = Integer.toString(brokerId);
         AppInfoParser.registerAppInfo("kafka.server", id, sensors, Time.SYSTEM.milliseconds());
         parts.push("app-info bean", () -> AppInfoParser.unregisterAppInfo("kafka.server", id, sensors));
-        return new Member(cluster, registration, new NodeRegistration(config, cluster), metrics);
+        OutgoingSecurity outgoing = parts.keep("outgoing security", OutgoingSecurity.of(config));
+        return new Member(cluster, registration, new NodeRegistration(config, cluster), outgoing, metrics);
     }
 
     private LocalControllerNode createController(Member self) {
@@ -273,7 +276,7 @@ final class BrokerAssembly {
     private ControllerChannel openChannel(String name, Member self, LocalControllerNode controller) {
         ControllerChannel channel = new ControllerChannel(
                 "broker-" + self.id() + "-" + name,
-                config.interBrokerListenerName(),
+                self.outgoing(),
                 controller::activeController,
                 config.controllerSocketTimeoutMs(),
                 clock);
@@ -289,7 +292,8 @@ final class BrokerAssembly {
             ControllerChannel channel,
             Metrics sensors,
             CompletableFuture<Coordinators> coordinating) {
-        RunningReassignments reassignments = new RunningReassignments(self.id(), config, channel, metadata);
+        RunningReassignments reassignments =
+                new RunningReassignments(self.id(), config, self.outgoing(), channel, metadata);
         parts.push("client for reassignments", reassignments);
         return new BrokerInsight(
                 self.id(),
@@ -318,10 +322,7 @@ final class BrokerAssembly {
                 new AlterPartitionSender(self.id(), registrar::epoch, openChannel("isr-changes", self, controller));
         ReplicaManager replicas = new ReplicaManager(
                 ReplicaSettings.of(
-                        config,
-                        self.id(),
-                        config.interBrokerListenerName(),
-                        config.logDirs().size()),
+                        config, self.id(), self.outgoing(), config.logDirs().size()),
                 new ReplicaManager.Environment(
                         clock,
                         storage.logs(),
@@ -393,7 +394,7 @@ final class BrokerAssembly {
                 config,
                 new TransactionCoordinator.Environment(
                         self.id(),
-                        config.interBrokerListenerName(),
+                        self.outgoing(),
                         initial.transactionPartitions(),
                         replicas,
                         metadata,

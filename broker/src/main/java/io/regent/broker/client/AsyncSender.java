@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.Time;
@@ -26,7 +25,7 @@ public final class AsyncSender implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final String name;
-    private final ListenerName listener;
+    private final OutgoingSecurity security;
     private final int timeoutMs;
     private final Map<Integer, SenderThread> threads = new HashMap<>();
     private boolean closed;
@@ -35,9 +34,9 @@ public final class AsyncSender implements AutoCloseable {
      * @param name the client id, and the prefix of the threads' names
      * @param timeoutMs for connecting and for each response
      */
-    public AsyncSender(String name, ListenerName listener, int timeoutMs) {
+    public AsyncSender(String name, OutgoingSecurity security, int timeoutMs) {
         this.name = name;
-        this.listener = listener;
+        this.security = security;
         this.timeoutMs = timeoutMs;
     }
 
@@ -54,7 +53,7 @@ public final class AsyncSender implements AutoCloseable {
             return CompletableFuture.failedFuture(SenderThread.shuttingDown());
         }
         try {
-            return threads.computeIfAbsent(to.id(), id -> SenderThread.start(name, id, listener, timeoutMs))
+            return threads.computeIfAbsent(to.id(), id -> SenderThread.start(name, id, security, timeoutMs))
                     .send(to, request);
         } catch (KafkaException e) {
             return CompletableFuture.failedFuture(new IOException("Cannot create a client for " + to, e));

@@ -13,9 +13,7 @@ import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.NetworkReceive;
-import org.apache.kafka.common.network.PlaintextChannelBuilder;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -61,22 +59,20 @@ public final class BlockingSender implements AutoCloseable {
      * @param name the client id
      * @param timeoutMs for one request, including the time to connect
      */
-    public BlockingSender(String name, ListenerName listener, int timeoutMs, Time time) {
-        this(name, listener, timeoutMs, SocketSettings.within(timeoutMs), time);
+    public BlockingSender(String name, OutgoingSecurity security, int timeoutMs, Time time) {
+        this(name, security, timeoutMs, SocketSettings.within(timeoutMs), time);
     }
 
-    public BlockingSender(String name, ListenerName listener, int timeoutMs, SocketSettings sockets, Time source) {
+    public BlockingSender(String name, OutgoingSecurity security, int timeoutMs, SocketSettings sockets, Time source) {
         this.time = new MonotonicTime(source);
         this.timeoutMs = timeoutMs;
         this.metrics = new Metrics(time);
-        this.client = newClient(name, listener, sockets);
+        this.client = newClient(name, security, sockets);
     }
 
     /** Every connection from this broker to another one is made by a client from here. */
-    private NetworkClient newClient(String name, ListenerName listener, SocketSettings sockets) {
+    private NetworkClient newClient(String name, OutgoingSecurity security, SocketSettings sockets) {
         LogContext logContext = new LogContext("[" + name + "] ");
-        PlaintextChannelBuilder channels = new PlaintextChannelBuilder(listener);
-        channels.configure(Map.of());
         Selector selector = new Selector(
                 NetworkReceive.UNLIMITED,
                 CONNECTIONS_NEVER_IDLE,
@@ -85,7 +81,7 @@ public final class BlockingSender implements AutoCloseable {
                 name,
                 Map.of(),
                 false,
-                channels,
+                security.channelBuilder(),
                 logContext);
         return new NetworkClient(
                 selector,

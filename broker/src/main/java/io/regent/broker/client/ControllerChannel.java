@@ -14,7 +14,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -64,10 +63,10 @@ public final class ControllerChannel implements AutoCloseable {
      * @param timeoutMs for one attempt (controller.socket.timeout.ms)
      */
     public ControllerChannel(
-            String name, ListenerName listener, Supplier<Optional<Node>> controller, int timeoutMs, Time time) {
+            String name, OutgoingSecurity security, Supplier<Optional<Node>> controller, int timeoutMs, Time time) {
         this.controller = controller;
         this.time = new MonotonicTime(time);
-        this.sender = new BlockingSender(name, listener, timeoutMs, time);
+        this.sender = new BlockingSender(name, security, timeoutMs, time);
         this.thread = new Thread(this::run, name);
         thread.setDaemon(true);
     }

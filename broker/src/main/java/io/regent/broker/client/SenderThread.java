@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.Time;
@@ -38,14 +37,14 @@ final class SenderThread {
 
     private volatile boolean stopped;
 
-    private SenderThread(String name, int broker, ListenerName listener, int timeoutMs) {
+    private SenderThread(String name, int broker, OutgoingSecurity security, int timeoutMs) {
         SocketSettings sockets = SocketSettings.within(timeoutMs, RECONNECT_BACKOFF_MS);
-        this.sender = new BlockingSender(name, listener, timeoutMs, sockets, Time.SYSTEM);
+        this.sender = new BlockingSender(name, security, timeoutMs, sockets, Time.SYSTEM);
         this.thread = Thread.ofPlatform().daemon().name(name + "-to-" + broker).unstarted(this::run);
     }
 
-    static SenderThread start(String name, int broker, ListenerName listener, int timeoutMs) {
-        SenderThread started = new SenderThread(name, broker, listener, timeoutMs);
+    static SenderThread start(String name, int broker, OutgoingSecurity security, int timeoutMs) {
+        SenderThread started = new SenderThread(name, broker, security, timeoutMs);
         EssentialThreads.current().watch(started.thread, () -> !started.stopped);
         started.thread.start();
         return started;

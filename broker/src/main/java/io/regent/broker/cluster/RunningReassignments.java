@@ -4,6 +4,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.ControllerChannel;
+import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
@@ -57,12 +58,16 @@ public final class RunningReassignments implements AutoCloseable {
             Thread.ofPlatform().daemon().name("reassignments").factory());
 
     public RunningReassignments(
-            int brokerId, BrokerConfig config, ControllerChannel controller, MetadataCache metadata) {
+            int brokerId,
+            BrokerConfig config,
+            OutgoingSecurity outgoing,
+            ControllerChannel controller,
+            MetadataCache metadata) {
         this.controller = controller;
         this.metadata = metadata;
-        this.listener = config.interBrokerListenerName();
+        this.listener = outgoing.listener();
         this.brokers = new BlockingSender(
-                "broker-" + brokerId + "-reassignments", listener, config.controllerSocketTimeoutMs(), Time.SYSTEM);
+                "broker-" + brokerId + "-reassignments", outgoing, config.controllerSocketTimeoutMs(), Time.SYSTEM);
     }
 
     /** Fails if no controller responds in time. A replica whose broker does not respond counts as empty. */

@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.client.SocketSettings;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.network.ListenerName;
@@ -17,7 +18,7 @@ import org.apache.kafka.server.config.ServerConfigs;
  */
 public record ReplicaSettings(
         int brokerId,
-        ListenerName interBrokerListener,
+        OutgoingSecurity outgoing,
         long lagTimeMaxMs,
         long checkpointIntervalMs,
         FetcherSettings fetchers,
@@ -53,11 +54,10 @@ public record ReplicaSettings(
      * @param brokerId the id this broker runs under, which may have been generated
      * @param logDirs how many log directories it has
      */
-    public static ReplicaSettings of(
-            AbstractConfig config, int brokerId, ListenerName interBrokerListener, int logDirs) {
+    public static ReplicaSettings of(AbstractConfig config, int brokerId, OutgoingSecurity outgoing, int logDirs) {
         return new ReplicaSettings(
                 brokerId,
-                interBrokerListener,
+                outgoing,
                 config.getLong(ReplicationConfigs.REPLICA_LAG_TIME_MAX_MS_CONFIG),
                 config.getLong(ReplicationConfigs.REPLICA_HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS_CONFIG),
                 new FetcherSettings(
@@ -82,5 +82,9 @@ public record ReplicaSettings(
                 new ReplicationThrottle.Window(
                         config.getInt(QuotaConfigs.NUM_ALTER_LOG_DIRS_REPLICATION_QUOTA_SAMPLES_CONFIG),
                         config.getInt(QuotaConfigs.ALTER_LOG_DIRS_REPLICATION_QUOTA_WINDOW_SIZE_SECONDS_CONFIG)));
+    }
+
+    public ListenerName interBrokerListener() {
+        return outgoing.listener();
     }
 }

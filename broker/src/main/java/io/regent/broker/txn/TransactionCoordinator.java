@@ -1,6 +1,7 @@
 package io.regent.broker.txn;
 
 import io.regent.broker.client.AsyncSender;
+import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.PartitionListener;
@@ -25,7 +26,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
@@ -61,7 +61,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
      */
     public record Environment(
             int brokerId,
-            ListenerName interBrokerListener,
+            OutgoingSecurity outgoing,
             int partitionCount,
             ReplicaManager replicas,
             MetadataCache metadata,
@@ -94,9 +94,7 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
                 config.getInt(TransactionLogConfigs.TRANSACTIONS_LOAD_BUFFER_SIZE_CONFIG));
         this.markers = new MarkerWriter(environment.replicas().appends(), environment.groups(), requestTimeoutMs);
         this.markerSender = new AsyncSender(
-                "broker-" + environment.brokerId() + "-transaction-markers",
-                environment.interBrokerListener(),
-                requestTimeoutMs);
+                "broker-" + environment.brokerId() + "-transaction-markers", environment.outgoing(), requestTimeoutMs);
         this.stateMachine = new TransactionStateMachine(
                 new TransactionStateMachine.Settings(
                         environment.partitionCount(),
@@ -214,7 +212,10 @@ public final class TransactionCoordinator implements LeadershipListener, AutoClo
         if (broker == environment.brokerId()) {
             return markers.write(entries);
         }
-        Optional<Node> node = environment.metadata().current().node(broker, environment.interBrokerListener());
+        Optional<Node> node = environment
+                .metadata()
+                .current()
+                .node(broker, environment.outgoing().listener());
         if (node.isEmpty()) {
             return CompletableFuture.failedFuture(new IOException("Broker " + broker + " is not alive"));
         }

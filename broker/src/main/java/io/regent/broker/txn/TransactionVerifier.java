@@ -54,12 +54,12 @@ public final class TransactionVerifier implements AutoCloseable {
     TransactionVerifier(
             TransactionCoordinator.Environment environment, TransactionRequests coordinated, int timeoutMs) {
         this.brokerId = environment.brokerId();
-        this.interBrokerListener = environment.interBrokerListener();
+        this.interBrokerListener = environment.outgoing().listener();
         this.partitions = environment.replicas().partitions();
         this.metadata = environment.metadata();
         this.coordinated = coordinated;
         this.sender =
-                new AsyncSender("broker-" + brokerId + "-transaction-verification", interBrokerListener, timeoutMs);
+                new AsyncSender("broker-" + brokerId + "-transaction-verification", environment.outgoing(), timeoutMs);
         this.remote = new RemoteVerifier(sender::send);
     }
 

@@ -27,7 +27,7 @@ class AsyncSenderTest {
     private final FakePeer peer = new FakePeer(2);
 
     @AutoClose
-    private final AsyncSender sender = new AsyncSender("test", TestBroker.LISTENER, TIMEOUT_MS);
+    private final AsyncSender sender = new AsyncSender("test", TestBroker.OUTGOING, TIMEOUT_MS);
 
     @Test
     void aHostNameThatIsSlowToResolveDelaysNoOtherBroker() {

@@ -19,7 +19,8 @@ class BlockingSenderTest {
     private BlockingSender sender;
 
     private BlockingSender create(int timeoutMs) {
-        sender = new BlockingSender("test", new ListenerName("PLAINTEXT"), timeoutMs, Time.SYSTEM);
+        sender = new BlockingSender(
+                "test", OutgoingSecurity.plaintext(new ListenerName("PLAINTEXT")), timeoutMs, Time.SYSTEM);
         return sender;
     }
 

@@ -61,7 +61,8 @@ class ControllerChannelTest {
 
     @BeforeEach
     void start() {
-        channel = new ControllerChannel("test-channel", LISTENER, () -> controller, 10_000, Time.SYSTEM);
+        channel = new ControllerChannel(
+                "test-channel", OutgoingSecurity.plaintext(LISTENER), () -> controller, 10_000, Time.SYSTEM);
         sender = new AlterPartitionSender(1, brokerEpoch::get, channel);
         channel.start();
     }
@@ -246,7 +247,11 @@ class ControllerChannelTest {
         controller = Optional.of(broker(2, ControllerChannelTest::agree));
         AtomicInteger looks = new AtomicInteger();
         try (ControllerChannel stumbling = new ControllerChannel(
-                "stumbling", LISTENER, () -> failingFirst(looks, controller), 10_000, Time.SYSTEM)) {
+                "stumbling",
+                OutgoingSecurity.plaintext(LISTENER),
+                () -> failingFirst(looks, controller),
+                10_000,
+                Time.SYSTEM)) {
             stumbling.start();
             assertThatThrownBy(() -> stumbling.send(shutdown(), 20_000).get(20, TimeUnit.SECONDS))
                     .hasCauseInstanceOf(OutOfMemoryError.class);
@@ -321,7 +326,8 @@ class ControllerChannelTest {
             time.setWallClockBy(3_600_000);
             request.reply(new ControlledShutdownResponse(new ControlledShutdownResponseData()));
         }));
-        try (ControllerChannel jumping = new ControllerChannel("jumping", LISTENER, () -> controller, 10_000, time)) {
+        try (ControllerChannel jumping = new ControllerChannel(
+                "jumping", OutgoingSecurity.plaintext(LISTENER), () -> controller, 10_000, time)) {
             var response = jumping.send(shutdown(), 20_000);
             time.setWallClockBy(3_600_000);
             jumping.start();

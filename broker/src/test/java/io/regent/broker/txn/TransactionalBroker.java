@@ -97,7 +97,7 @@ final class TransactionalBroker implements AutoCloseable {
                 config,
                 new TransactionCoordinator.Environment(
                         ID,
-                        TestBroker.LISTENER,
+                        TestBroker.OUTGOING,
                         1,
                         replicas,
                         metadata,

@@ -107,7 +107,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             ReplicaSettings settings = context.settings();
             BlockingSender sender = new BlockingSender(
                     "broker-" + settings.brokerId() + "-fetcher-" + index,
-                    settings.interBrokerListener(),
+                    settings.outgoing(),
                     settings.fetchers().socketTimeoutMs(),
                     settings.fetchers().sockets(),
                     context.time());

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.control;
 
+import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.client.SocketSettings;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
@@ -52,6 +53,7 @@ import org.apache.kafka.server.config.AbstractKafkaConfig;
 public final class TestBroker implements AutoCloseable {
     public static final long LAG_MS = 10_000;
     public static final ListenerName LISTENER = new ListenerName("PLAINTEXT");
+    public static final OutgoingSecurity OUTGOING = OutgoingSecurity.plaintext(LISTENER);
     public static final String TOPIC = "orders";
     public static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     static final int CONTROLLER_EPOCH = 3;
@@ -92,7 +94,7 @@ public final class TestBroker implements AutoCloseable {
         logs.claim(id, "cluster-a");
         ReplicaSettings settings = new ReplicaSettings(
                 id,
-                LISTENER,
+                OUTGOING,
                 LAG_MS,
                 5_000,
                 new ReplicaSettings.FetcherSettings(

@@ -50,7 +50,7 @@ class FetcherThreadTest {
             AtomicInteger lookups = new AtomicInteger();
             LeaderEndpoint endpoint = new LeaderEndpoint(
                     server.node(),
-                    new BlockingSender("test", TestBroker.LISTENER, 10_000, Time.SYSTEM),
+                    new BlockingSender("test", TestBroker.OUTGOING, 10_000, Time.SYSTEM),
                     follower.context);
             FetcherThread fetcher =
                     new FetcherThread("test", endpoint, asked -> find(partition, asked, lookups), follower.context);

@@ -1,10 +1,11 @@
 package io.regent.broker;
 
+import com.google.common.collect.Maps;
 import io.regent.broker.config.ConfigChecks;
 import io.regent.broker.config.ConfigWarnings;
-import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.ListenerKey;
 import io.regent.broker.config.LogDirList;
+import io.regent.broker.config.SecurityChecks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.config.KRaftConfigs;
@@ -62,6 +64,9 @@ public final class BrokerConfig extends AbstractConfig {
                         properties.get(ReplicationConfigs.INTER_BROKER_SECURITY_PROTOCOL_CONFIG)),
                 BrokerConfig::canonicalHostName,
                 problems);
+        if (listeners != null) {
+            problems.addAll(SecurityChecks.problems(this, listeners));
+        }
         refuse(problems);
     }
 
@@ -100,25 +105,30 @@ public final class BrokerConfig extends AbstractConfig {
 
     /** As {@link #load}, from values in memory. */
     public static BrokerConfig fromMap(Map<String, String> properties) {
-        BrokerConfig config = parse(withoutInvalidListenerValues(resolved(properties)));
+        BrokerConfig config = parseWithoutInvalidListenerValues(resolved(properties));
         ConfigWarnings.of(config).forEach(LOG::warn);
         return config;
     }
 
-    /** Kafka rejects invalid values for one listener. Regent drops them with a warning, since earlier releases accepted such files. */
-    private static Map<String, String> withoutInvalidListenerValues(Map<String, String> properties) {
-        Map<String, String> valid = new HashMap<>(properties);
-        properties.forEach((key, value) -> {
-            try {
-                ListenerKey.parse(key)
-                        .map(own -> definitions().get(own.base()))
-                        .ifPresent(known -> DynamicKeys.checkValue(key, value, known));
-            } catch (ConfigException invalid) {
-                LOG.warn("{}; the key has no effect", invalid.getMessage());
-                valid.remove(key);
+    /**
+     * Kafka rejects invalid values for one listener. Regent drops them with a warning, since earlier releases accepted such files,
+     * but not if that could weaken a listener's security.
+     */
+    private static BrokerConfig parseWithoutInvalidListenerValues(Map<String, String> properties) {
+        Map<String, String> invalid = ListenerKey.invalidValues(properties);
+        BrokerConfig config = parse(Maps.filterKeys(properties, key -> !invalid.containsKey(key)));
+        Map<String, String> kept = new HashMap<>();
+        invalid.forEach((key, why) -> {
+            boolean plaintext = config.listeners().stream()
+                    .anyMatch(each -> each.securityProtocol() == SecurityProtocol.PLAINTEXT
+                            && key.startsWith(ListenerConfig.nameOf(each).configPrefix()));
+            if (!plaintext && ListenerKey.parse(key).orElseThrow().isSecurity()) {
+                kept.put(key, properties.get(key));
+            } else {
+                LOG.warn("{}; the key has no effect", why);
             }
         });
-        return valid;
+        return kept.isEmpty() ? config : config.with(kept);
     }
 
     /** Replaces the variables of {@code config.providers}. Must come before validation, since a variable may stand for a number. */

@@ -214,6 +214,10 @@ class BrokerConfigTest {
     @ParameterizedTest
     @CsvSource({
         "ssl.keystore.location, /x",
+        "listener.name.plaintext.ssl.client.auth, required",
+        "listener.name.plaintext.ssl.client.auth, invalid",
+        "sasl.enabled.mechanisms, PLAIN",
+        "super.users, User:admin",
         "listener.name.plaintext.max.connections, many",
         "listener.name.other.max.connections, 2",
         "listener.name.PLAINTEXT.max.connections, 2",
@@ -225,6 +229,60 @@ class BrokerConfigTest {
         assertThat(warningsOf(() -> with(key, value)))
                 .singleElement(InstanceOfAssertFactories.STRING)
                 .contains(key);
+    }
+
+    @Test
+    void keysOfSecurityThatAreUsedCauseNoWarning() {
+        Map<String, String> keys = secured("ssl.keystore.location", "/x");
+        keys.put("listener.name.sasl_ssl.ssl.client.auth", "required");
+        keys.put("listener.name.sasl_ssl.plain.sasl.jaas.config", "a.Module required;");
+        keys.put("listener.name.sasl_ssl.plain.connections.max.reauth.ms", "60000");
+        keys.put("listener.name.sasl_ssl.oauthbearer.sasl.oauthbearer.expected.audience", "kafka");
+        keys.put("password.encoder.secret", "secret");
+        keys.put("delegation.token.secret.key", "secret");
+        assertThat(warningsOf(() -> BrokerConfig.fromMap(keys))).isEmpty();
+    }
+
+    @Test
+    void theInterBrokerMechanismMustBeEnabled() {
+        assertThatThrownBy(() -> BrokerConfig.fromMap(secured("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512")))
+                .hasMessageContainingAll(
+                        "sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512",
+                        "listener.name.sasl_ssl.sasl.enabled.mechanisms=[PLAIN]");
+    }
+
+    @Test
+    void anInvalidValueForASecuredListenerIsRefused() {
+        assertThatThrownBy(() -> BrokerConfig.fromMap(secured("listener.name.sasl_ssl.ssl.client.auth", "always")))
+                .hasMessageContaining("listener.name.sasl_ssl.ssl.client.auth");
+    }
+
+    @Test
+    void aMalformedJaasEntryIsRefusedWithoutQuotingIt() {
+        String key = "listener.name.sasl_ssl.plain.sasl.jaas.config";
+        assertThatThrownBy(() -> BrokerConfig.fromMap(secured(key, "a.Module required password=open sesame;")))
+                .hasMessageContaining(key)
+                .hasMessageNotContaining("sesame");
+    }
+
+    @Test
+    void aLineOfAPrivateKeyThatIsReadAsAKeyIsNotLogged() {
+        String line = "MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQg";
+        assertThat(warningsOf(() -> with(line, "")))
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .contains("backslash")
+                .doesNotContain(line);
+    }
+
+    private static Map<String, String> secured(String key, String value) {
+        Map<String, String> keys = new HashMap<>(Map.of(
+                "zookeeper.connect", "127.0.0.1:2181",
+                "listeners", "SASL_SSL://127.0.0.1:9092",
+                "inter.broker.listener.name", "SASL_SSL",
+                "sasl.mechanism.inter.broker.protocol", "PLAIN",
+                "listener.name.sasl_ssl.sasl.enabled.mechanisms", "PLAIN"));
+        keys.put(key, value);
+        return keys;
     }
 
     private static List<String> warningsOf(Runnable parsing) {

@@ -73,8 +73,6 @@ class ListenerConfigTest {
                 "PLAINTEXT://:9092,PLAINTEXT://:9093              | -                  | -    | listeners | different name",
                 "PLAINTEXT://:9092,INTERNAL://:9092               | -                  | -    | listeners | different port",
                 "WHO://:9092                                      | -                  | WHO  | listeners | no security protocol",
-                "SSL://:9092                                      | -                  | SSL  | listeners | SSL, which is not supported",
-                "SASL_PLAINTEXT://:9092                           | -    | SASL_PLAINTEXT     | listeners | not supported",
                 "PLAINTEXT://0.0.0.0:9092                         | -                  | -    | listeners | 0.0.0.0",
                 "PLAINTEXT://:9092 | PLAINTEXT://0.0.0.0:9092          | -    | advertised.listeners | 0.0.0.0",
                 "PLAINTEXT://:9092 | INTERNAL://h:1,PLAINTEXT://h:2    | -    | advertised.listeners | not among the listeners",

@@ -31,4 +31,10 @@ public record ConfigLayers(
     public long rate(String key) {
         return dynamic(key).map(String::trim).map(Long::parseLong).orElse(QuotaConfigs.QUOTA_BYTES_PER_SECOND_DEFAULT);
     }
+
+    /** Only the keys, since values may be passwords. */
+    @Override
+    public String toString() {
+        return "ConfigLayers[ofCluster=" + ofCluster.keySet() + ", ofBroker=" + ofBroker.keySet() + "]";
+    }
 }

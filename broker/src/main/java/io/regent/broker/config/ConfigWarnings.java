@@ -4,8 +4,10 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.ListenerConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -33,6 +35,9 @@ public final class ConfigWarnings {
     /** The bytes that some editors put at the start of a file in UTF-8, read as ISO 8859-1. */
     public static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
+    /** Such a line is read as a key, which must not be logged. */
+    private static final Pattern LINE_OF_PEM = Pattern.compile("(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{32,}");
+
     private final BrokerConfig config;
     private final List<String> warnings = new ArrayList<>();
 
@@ -59,6 +64,15 @@ public final class ConfigWarnings {
         if (key.startsWith(BYTE_ORDER_MARK)) {
             warnings.add("The first line of the file (" + key.substring(BYTE_ORDER_MARK.length())
                     + ") has no effect: save the file without a byte order mark");
+        } else if (LINE_OF_PEM.matcher(key).matches()) {
+            warnings.add(
+                    "A line of the file looks like a part of a key or certificate: end all lines of a value but the last with a backslash");
+        } else if (PluginClasses.isOfAuthorizer(key)) {
+            if (PluginClasses.named(config, ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG)
+                    .isEmpty()) {
+                warnings.add(key + " has no effect: " + ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG
+                        + " is not set, so everyone may do everything");
+            }
         } else if (definition == null && !PluginClasses.isOfBuiltIn(key)) {
             warnings.add("Unknown configuration key " + key + " has no effect"
                     + (PluginClasses.mayRead(key, config) ? ", unless a plug-in reads it" : ""));
@@ -66,6 +80,7 @@ public final class ConfigWarnings {
                 && !value.trim().equals(ConfigDef.convertToString(definition.defaultValue, definition.type))) {
             KeysWithoutEffect.reason(key)
                     .or(() -> missingListener(key))
+                    .or(() -> missingProtocol(key))
                     .ifPresent(why -> warnings.add(key + " has no effect on a Regent broker: " + why));
         }
     }
@@ -78,6 +93,21 @@ public final class ConfigWarnings {
                 .filter(own -> prefixes.stream().noneMatch(key::startsWith))
                 .map(own -> "there is no such listener; the keys of this broker's listeners begin with "
                         + String.join(" or ", prefixes));
+    }
+
+    /** Whoever sets these keys believes that something is protected. */
+    private Optional<String> missingProtocol(String key) {
+        Optional<ListenerKey> own = ListenerKey.parse(key);
+        List<String> protocols = config.listeners().stream()
+                .filter(each -> own.isEmpty()
+                        || key.startsWith(ListenerConfig.nameOf(each).configPrefix()))
+                .map(each -> each.securityProtocol().name)
+                .toList();
+        return Stream.of("SSL", "SASL")
+                .filter(layer -> ListenerKey.baseOf(key).startsWith(layer.toLowerCase(Locale.ROOT) + "."))
+                .filter(layer -> protocols.stream().noneMatch(protocol -> protocol.contains(layer)))
+                .findFirst()
+                .map(layer -> (own.isEmpty() ? "no listener in the file uses " : "the listener does not use ") + layer);
     }
 
     private void checkAddresses() {

@@ -26,8 +26,22 @@ public final class DynamicConfig {
     /** A part of the broker that applies its configuration. */
     @FunctionalInterface
     public interface Listener {
-        /** Applies the new configuration. Called after each change; must not block. */
+        /** Applies the new configuration. Called after each change; later changes wait for it. */
         void configured(ConfigLayers now);
+
+        /**
+         * Checks a configuration before it is stored, and again before it is applied. May read files.
+         *
+         * @throws ConfigException to refuse it
+         */
+        default void validate(AbstractConfig next) {}
+
+        /**
+         * Reads again the files that have changed, where {@code next} names the same ones as before.
+         *
+         * @throws ConfigException if one is refused
+         */
+        default void reloadFiles(AbstractConfig next) {}
     }
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -42,6 +56,7 @@ public final class DynamicConfig {
 
     private final DynamicKeys keys;
     private final Alteration alteration;
+    private final StoredPasswords passwords;
 
     /**
      * @param fixed server.properties
@@ -50,11 +65,16 @@ public final class DynamicConfig {
     public DynamicConfig(AbstractConfig fixed, DynamicKeys keys, Alteration alteration) {
         this.keys = keys;
         this.alteration = alteration;
+        this.passwords = new StoredPasswords(fixed);
         this.layers = new ConfigLayers(fixed, Map.of(), Map.of(), fixed);
     }
 
     public DynamicKeys keys() {
         return keys;
+    }
+
+    public StoredPasswords passwords() {
+        return passwords;
     }
 
     public ConfigLayers layers() {
@@ -75,7 +95,7 @@ public final class DynamicConfig {
     }
 
     /**
-     * Validates new dynamic values for this broker or for all.
+     * Validates new dynamic values for this broker or for all. Passwords are in clear text.
      *
      * @param stored the current values, which are not validated again
      * @throws InvalidRequestException with Kafka's message, if a key cannot be changed or a value is invalid
@@ -94,7 +114,7 @@ public final class DynamicConfig {
     }
 
     /**
-     * Lets the plug-ins validate values that have passed {@link #check}. Takes as long as they take.
+     * Lets the listeners and plug-ins validate values that have passed {@link #check}. Takes as long as they take.
      *
      * @throws InvalidRequestException if one refuses, or if a new key is undefined and no plug-in could read it
      */
@@ -106,11 +126,22 @@ public final class DynamicConfig {
             }
         }
         try {
+            listeners.forEach(listener -> listener.validate(next));
             concerned(layers.effective(), next)
                     .forEach(plugin -> plugin.validateReconfiguration(PluginClasses.allValues(next)));
         } catch (RuntimeException refused) {
             throw new InvalidRequestException(refused.getMessage(), refused);
         }
+    }
+
+    /**
+     * Reloads key stores and trust stores whose files have changed, as Kafka does at each request that alters this broker.
+     *
+     * @throws ConfigException if one is refused; the previous one stays in force
+     */
+    public void reloadFiles(Map<String, String> proposedForBroker) {
+        AbstractConfig next = proposal(proposedForBroker, true);
+        listeners.forEach(listener -> listener.reloadFiles(next));
     }
 
     private boolean isUnknown(String key, AbstractConfig config) {
@@ -141,18 +172,20 @@ public final class DynamicConfig {
     }
 
     /**
-     * Applies the stored values. Invalid ones are logged and left out. If the combination is invalid, the configuration does not
+     * Applies the stored values, whose passwords are encrypted. Invalid ones are logged and left out. If the combination is invalid, the configuration does not
      * change.
      */
     public synchronized void update(Map<String, String> ofCluster, Map<String, String> ofBroker) {
         ConfigLayers before = layers;
         Map<String, String> cluster = usable(ofCluster, false, true);
-        Map<String, String> broker = usable(ofBroker, true, true);
+        Map<String, String> broker = usable(decrypted(ofBroker), true, true);
         if (cluster.equals(before.ofCluster()) && broker.equals(before.ofBroker())) {
             return;
         }
         try {
-            layers = new ConfigLayers(before.fixed(), cluster, broker, effective(before.fixed(), cluster, broker));
+            AbstractConfig next = effective(before.fixed(), cluster, broker);
+            listeners.forEach(listener -> listener.validate(next));
+            layers = new ConfigLayers(before.fixed(), cluster, broker, next);
         } catch (ConfigException invalid) {
             LOG.error(
                     "Cannot apply the dynamic configuration (all brokers: {}, this broker: {}): {}. The previous configuration stays in force",
@@ -169,6 +202,16 @@ public final class DynamicConfig {
         listeners.forEach(listener -> apply(() -> listener.configured(layers)));
         concerned(before.effective(), layers.effective())
                 .forEach(plugin -> apply(() -> plugin.reconfigure(PluginClasses.allValues(layers.effective()))));
+    }
+
+    private Map<String, String> decrypted(Map<String, String> stored) {
+        Map<String, String> values = passwords.decrypt(stored);
+        Sets.difference(stored.keySet(), values.keySet())
+                .forEach(key -> LOG.error(
+                        "Dynamic configuration key {} has no effect on this broker: {} is not the secret that it was encrypted with",
+                        key,
+                        StoredPasswords.SECRET));
+        return values;
     }
 
     private static void apply(Runnable change) {

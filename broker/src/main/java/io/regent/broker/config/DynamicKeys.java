@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.config.ConfigSynonym;
@@ -62,8 +64,8 @@ public final class DynamicKeys {
             .flatMap(keys -> keys)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Apache Kafka changes these for a single broker while it runs. */
-    private static final Set<String> NEED_A_RESTART = Set.of(
+    /** These can be changed only for a single broker. */
+    private static final Set<String> LISTENERS = Set.of(
             SocketServerConfigs.LISTENERS_CONFIG,
             SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG,
             SocketServerConfigs.LISTENER_SECURITY_PROTOCOL_MAP_CONFIG,
@@ -78,7 +80,7 @@ public final class DynamicKeys {
             RemoteLogManagerConfig.REMOTE_LOG_MANAGER_COPY_MAX_BYTES_PER_SECOND_PROP,
             RemoteLogManagerConfig.REMOTE_LOG_MANAGER_FETCH_MAX_BYTES_PER_SECOND_PROP);
 
-    /** Stored for a single broker without effect, as by a Kafka broker whose listeners are plain text. */
+    /** These can be changed only for a single broker. Except for stores, they apply to listeners that are opened afterwards. */
     private static final Pattern SECURITY = Pattern.compile("ssl\\.(?!allow\\.|principal\\.).*"
             + "|sasl\\.(kerberos\\..*|login\\.refresh\\..*|jaas\\.config|enabled\\.mechanisms|mechanism\\.inter\\..*)");
 
@@ -111,10 +113,12 @@ public final class DynamicKeys {
 
     /** Whether DescribeConfigs calls the key changeable. As in Kafka, it does not for throttles and keys of one listener. */
     public boolean isDynamic(String key) {
-        return isFixed(key)
-                && (APPLIED.contains(key)
-                        || TIERED_STORAGE.contains(key)
-                        || SECURITY.matcher(key).matches());
+        return isFixed(key) && (APPLIED.contains(key) || TIERED_STORAGE.contains(key) || isOfListeners(key));
+    }
+
+    /** Whether it is a dynamic key that says which listeners there are, or how all of them are secured. */
+    static boolean isOfListeners(String key) {
+        return LISTENERS.contains(key) || SECURITY.matcher(key).matches();
     }
 
     /** Why the key cannot be changed at run time, for one broker or for all; empty if it can, or if it has no definition. */
@@ -125,11 +129,13 @@ public final class DynamicKeys {
                 || ofListener.filter(ListenerKey::isLimit).isPresent()) {
             return Optional.empty();
         }
-        if (ofListener.isPresent() || NEED_A_RESTART.contains(key) || isDynamic(key)) {
+        if (ofListener.isPresent() || isDynamic(key)) {
             return refusalAboutListeners(key, perBroker);
         }
         // With a provider of its own choice, a client could read the broker's files and environment.
-        return isFixed(key) || key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
+        return isFixed(key)
+                        || PluginClasses.isOfAuthorizer(key)
+                        || key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
                 ? Optional.of("Cannot update these configs dynamically: " + key)
                 : Optional.empty();
     }
@@ -142,13 +148,9 @@ public final class DynamicKeys {
             return Optional.of(
                     "Cannot update these configs at default cluster level, broker id must be specified: " + key);
         }
-        if (!SECURITY.matcher(ListenerKey.baseOf(key)).matches()) {
-            return Optional.of(
-                    key + " cannot be changed at run time on a Regent broker; change server.properties and restart");
-        }
-        return isSensitive(key)
-                ? Optional.of(key + " is a password, and a Regent broker does not store passwords")
-                : Optional.empty();
+        return ListenerKey.parse(key)
+                .filter(own -> !own.isSecurity() && isFixed(own.base()))
+                .map(own -> key + " cannot be changed at run time, since it cannot be set for a single listener");
     }
 
     /** Whether the value must not be shown or logged: that of a password, or of a key that could be one. */
@@ -164,11 +166,16 @@ public final class DynamicKeys {
         return Optional.ofNullable(throttle != null ? throttle : definitions.get(ListenerKey.baseOf(key)));
     }
 
-    /** @throws ConfigException if the value has the wrong type, is out of range, or has a variable */
+    /** @throws ConfigException if the value has the wrong type, is out of range, has a variable, or is a JAAS entry that is not allowed */
     public void checkValue(String key, String value) {
         // A client could read by DescribeConfigs whatever the providers of server.properties can read.
         if (value.contains("${") && value.indexOf(':', value.indexOf("${")) >= 0) {
             throw new ConfigException(key + ": variables of config.providers are allowed only in server.properties");
+        }
+        if (key.endsWith(SaslConfigs.SASL_JAAS_CONFIG)) {
+            SecurityChecks.jaasProblem(key, new Password(value)).ifPresent(why -> {
+                throw new ConfigException(why);
+            });
         }
         definition(key).ifPresent(known -> checkValue(key, value, known));
     }

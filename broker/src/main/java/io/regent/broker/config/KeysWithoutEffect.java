@@ -2,7 +2,6 @@ package io.regent.broker.config;
 
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 
 /** The keys of Apache Kafka's brokers that cannot matter on a Regent broker, each with the reason. Pure. */
 public final class KeysWithoutEffect {
@@ -21,21 +20,13 @@ public final class KeysWithoutEffect {
     }
 
     static final List<Group> GROUPS = List.of(
-            new Group(
-                    "listeners have neither TLS nor SASL, and there is no authorizer",
-                    "ssl.*",
-                    "sasl.*",
-                    "delegation.token.*",
-                    "password.encoder.*",
-                    "connections.max.reauth.ms",
-                    "connection.failed.authentication.delay.ms",
-                    "early.start.listeners"),
-            new Group("ZooKeeper is used without TLS", "zookeeper.ssl.*", "zookeeper.clientCnxnSocket"),
+            new Group("no listener serves before the ACLs are loaded", "early.start.listeners"),
             new Group("there is no tiered storage", "remote.*", "log.local.retention.*"),
             new Group(
                     "only KRaft uses it",
                     "controller.quorum.*",
                     "controller.listener.names",
+                    "sasl.mechanism.controller.protocol",
                     "metadata.*",
                     "broker.heartbeat.interval.ms",
                     "broker.session.timeout.ms",
@@ -72,8 +63,7 @@ public final class KeysWithoutEffect {
                 .map(Group::reason)
                 .findFirst()
                 .or(() -> ListenerKey.parse(key)
-                        .filter(own ->
-                                !own.isLimit() && !base.equals(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG))
+                        .filter(own -> !own.isLimit() && !own.isSecurity())
                         .map(own -> "it cannot be set for a single listener"));
     }
 }

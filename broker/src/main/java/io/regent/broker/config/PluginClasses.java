@@ -11,18 +11,23 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SecurityConfig;
+import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.config.QuotaConfigs;
 import org.apache.kafka.server.config.ReplicationConfigs;
+import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.metrics.MetricConfigs;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
@@ -53,7 +58,18 @@ public final class PluginClasses {
             MetricConfigs.KAFKA_METRICS_REPORTER_CLASSES_CONFIG,
             SecurityConfig.SECURITY_PROVIDERS_CONFIG,
             QuotaConfigs.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG,
-            BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG);
+            BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG,
+            BrokerSecurityConfigs.SASL_SERVER_CALLBACK_HANDLER_CLASS_CONFIG,
+            SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS,
+            SaslConfigs.SASL_LOGIN_CLASS,
+            SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG,
+            ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG);
+
+    /** How the names of plug-ins begin whose keys are all known. */
+    private static final List<String> KAFKAS_OWN = List.of("org.apache.kafka.common.", "kafka.security.authorizer.");
+
+    private static final Pattern OF_THE_AUTHORIZER =
+            Pattern.compile("super\\.users|allow\\.everyone\\.if\\.no\\.acl\\.found|authorizer\\.zookeeper\\..*");
 
     private PluginClasses() {}
 
@@ -86,15 +102,30 @@ public final class PluginClasses {
 
     /** Whether a key without a definition may be meant for a plug-in. Third-party plug-ins do not declare the keys that they read. */
     public static boolean mayRead(String key, AbstractConfig config) {
+        Set<String> plugins = Sets.union(REQUIRED.keySet(), OPTIONAL);
+        Stream<String> ofBroker = plugins.stream().flatMap(plugin -> named(config, plugin).stream());
+        Stream<String> ofListeners = config.originals().entrySet().stream()
+                .filter(entry -> ListenerKey.parse(entry.getKey())
+                        .filter(own -> plugins.contains(own.base()))
+                        .isPresent())
+                .map(entry -> entry.getValue().toString().trim());
         return isOfBuiltIn(key)
-                || Sets.union(REQUIRED.keySet(), OPTIONAL).stream()
-                        .flatMap(plugin -> named(config, plugin).stream())
-                        .anyMatch(name -> !name.startsWith("org.apache.kafka.common."));
+                || Stream.concat(ofBroker, ofListeners)
+                        .anyMatch(name -> KAFKAS_OWN.stream().noneMatch(name::startsWith));
+    }
+
+    /** Whether it is a key without a definition that the authorizer reads. */
+    static boolean isOfAuthorizer(String key) {
+        return OF_THE_AUTHORIZER.matcher(key).matches();
     }
 
     /** Whether it is a key without a definition that Kafka's own classes read. */
     public static boolean isOfBuiltIn(String key) {
         return JmxReporter.RECONFIGURABLE_CONFIGS.contains(key)
+                || isOfAuthorizer(key)
+                || ListenerKey.parse(key)
+                        .filter(own -> own.base().startsWith("oauthbearer.sasl."))
+                        .isPresent()
                 || key.startsWith(CommonClientConfigs.METRICS_CONTEXT_PREFIX)
                 || key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG);
     }

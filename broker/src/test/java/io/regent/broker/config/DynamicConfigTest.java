@@ -93,15 +93,24 @@ class DynamicConfigTest {
     void aKeyThatIsNotDynamicIsNamedInTheError() {
         refused(Map.of("log.dirs", "/x"), true, "Cannot update these configs dynamically: log.dirs");
         refused(Map.of("listeners", "PLAINTEXT://:1"), false, "broker id must be specified: listeners");
-        refused(Map.of("listeners", "PLAINTEXT://:1"), true, "listeners cannot be changed at run time");
         refused(Map.of("listener.name.external.num.io.threads", "8"), true, "cannot be changed at run time");
-        refused(Map.of("listener.name.external.ssl.key.password", "x"), true, "ssl.key.password is a password");
+        refused(Map.of("listener.name.external.ssl.key.password", "x"), false, "broker id must be specified");
+        refused(Map.of("ssl.key.password", "x"), true, "only for one listener");
+        refused(Map.of("super.users", "User:me"), true, "Cannot update these configs dynamically: super.users");
+        refused(Map.of("password.encoder.secret", "x"), true, "Cannot update these configs dynamically");
     }
 
     @Test
     void aClientCannotUseConfigProviders() {
         refused(Map.of("config.providers", "env"), true, "config.providers");
         refused(Map.of("ssl.protocol", "${env:SOME_NAME}"), true, "allowed only in server.properties");
+    }
+
+    @Test
+    void aLoginModuleThatLooksUpNamesIsRefused() {
+        String key = "listener.name.external.plain.sasl.jaas.config";
+        refused(Map.of(key, "com.sun.security.auth.module.JndiLoginModule required;"), true, "is not allowed");
+        refused(Map.of(key, "com.sun.security.auth.module.LdapLoginModule required;"), true, "is not allowed");
     }
 
     @Test

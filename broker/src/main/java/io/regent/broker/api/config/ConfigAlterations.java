@@ -1,15 +1,17 @@
 package io.regent.broker.api.config;
 
+import com.google.common.collect.Maps;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.config.StoredPasswords;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.plugin.Policies;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -49,6 +51,12 @@ public record ConfigAlterations(
                 Map<String, String> before, Function<String, Optional<ConfigKey>> definitions) {
             return requested;
         }
+
+        /** Only the keys, since values may be passwords. */
+        @Override
+        public String toString() {
+            return "Replacement" + requested.keySet();
+        }
     }
 
     /**
@@ -73,12 +81,13 @@ public record ConfigAlterations(
             return write(EntityType.TOPICS, name, change);
         }
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        return alter(
-                EntityType.TOPICS,
-                name,
-                validateOnly,
-                change,
-                (before, after) -> policies.check(resource, alteration.requested(), after));
+        // The policy sees the change once and in advance, since the store may repeat it, on a thread that must not
+        // block.
+        CompletableFuture<Void> allowed = store.read(EntityType.TOPICS, name)
+                .thenAcceptAsync(
+                        before -> policies.check(resource, alteration.requested(), change.apply(before)),
+                        policies.executor());
+        return validateOnly ? allowed : allowed.thenCompose(done -> write(EntityType.TOPICS, name, change));
     }
 
     /**
@@ -92,27 +101,47 @@ public record ConfigAlterations(
             requireThisBroker(name, brokerId);
         }
         String entity = perBroker ? Integer.toString(brokerId) : ConfigZnode.DEFAULT_ENTITY;
+        StoredPasswords passwords = config.passwords();
         UnaryOperator<Map<String, String>> change = before -> {
             Map<String, String> after = alteration.apply(before, config.keys()::definition);
             config.check(before, after, perBroker);
             return after;
         };
-        return alter(EntityType.BROKERS, entity, validateOnly, change, (before, after) -> {
-            config.checkWithPlugins(before, after, perBroker);
-            policies.check(new ConfigResource(ConfigResource.Type.BROKER, name), alteration.requested(), after);
-        });
-    }
-
-    /** @param plugins see the change once and in advance, since the store may repeat it, on a thread that must not block */
-    private CompletableFuture<Void> alter(
-            EntityType type,
-            String name,
-            boolean validateOnly,
-            UnaryOperator<Map<String, String>> change,
-            BiConsumer<Map<String, String>, Map<String, String>> plugins) {
-        CompletableFuture<Void> allowed = store.read(type, name)
-                .thenAcceptAsync(before -> plugins.accept(before, change.apply(before)), policies.executor());
-        return validateOnly ? allowed : allowed.thenCompose(done -> write(type, name, change));
+        // Plug-ins, files and encryption take their time here, since the store may repeat a change, on a thread that
+        // must not block.
+        CompletableFuture<Map<String, String>> allowed = store.read(EntityType.BROKERS, entity)
+                .thenApplyAsync(
+                        stored -> {
+                            Map<String, String> before = passwords.decrypt(stored);
+                            Map<String, String> after = change.apply(before);
+                            config.checkWithPlugins(before, after, perBroker);
+                            policies.check(
+                                    new ConfigResource(ConfigResource.Type.BROKER, name),
+                                    alteration.requested(),
+                                    after);
+                            return after;
+                        },
+                        policies.executor());
+        if (validateOnly) {
+            return allowed.thenApply(after -> null);
+        }
+        return allowed.thenComposeAsync(
+                after -> {
+                    Map<String, String> encrypted = passwords.encrypt(Maps.filterKeys(
+                            after,
+                            key -> StoredPasswords.isPassword(key)
+                                    && alteration.requested().containsKey(key)));
+                    if (perBroker) {
+                        config.reloadFiles(after);
+                    }
+                    return write(EntityType.BROKERS, entity, stored -> {
+                        var unused = change.apply(passwords.decrypt(stored));
+                        Map<String, String> result = new TreeMap<>(alteration.apply(stored, config.keys()::definition));
+                        result.putAll(encrypted);
+                        return result;
+                    });
+                },
+                policies.executor());
     }
 
     private CompletableFuture<Void> write(EntityType type, String name, UnaryOperator<Map<String, String>> change) {

@@ -24,7 +24,13 @@ record ConfigChange(List<Op> ops) implements ConfigAlterations.Alteration {
      *
      * @param value null only for a deletion
      */
-    record Op(String key, byte type, String value) {}
+    record Op(String key, byte type, String value) {
+        /** Without the value, which may be a password. */
+        @Override
+        public String toString() {
+            return "Op[key=" + key + ", type=" + type + "]";
+        }
+    }
 
     /** @throws InvalidRequestException for an unknown operation, a key named twice, or a value that is missing */
     ConfigChange {

@@ -1,0 +1,78 @@
+package io.regent.broker.config;
+
+import com.google.common.collect.Maps;
+import io.regent.broker.ListenerConfig;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.JaasUtils;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+
+/** Checks the security keys of a broker's listeners. Pure functions that return messages, which never quote a JAAS entry. */
+public final class SecurityChecks {
+    private static final String MECHANISMS = BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG;
+    private static final String INTER_BROKER = BrokerSecurityConfigs.SASL_MECHANISM_INTER_BROKER_PROTOCOL_CONFIG;
+
+    private SecurityChecks() {}
+
+    public static List<String> problems(AbstractConfig config, ListenerConfig listeners) {
+        List<String> problems = new ArrayList<>();
+        Map<String, String> invalid = ListenerKey.invalidValues(config.originalsStrings());
+        for (Endpoint endpoint : listeners.bound()) {
+            ListenerName name = ListenerConfig.nameOf(endpoint);
+            Collection<String> own = Maps.filterKeys(invalid, key -> key.startsWith(name.configPrefix()))
+                    .values();
+            problems.addAll(own);
+            SecurityProtocol protocol = endpoint.securityProtocol();
+            if (own.isEmpty()
+                    && (protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL)) {
+                checkSasl(config, name, name.equals(listeners.interBroker()), problems);
+            }
+        }
+        return problems;
+    }
+
+    private static void checkSasl(
+            AbstractConfig config, ListenerName name, boolean interBroker, List<String> problems) {
+        Map<String, Object> values = config.valuesWithPrefixOverride(name.configPrefix());
+        List<?> mechanisms = (List<?>) values.get(MECHANISMS);
+        String ownMechanism = config.getString(INTER_BROKER);
+        if (interBroker && !mechanisms.contains(ownMechanism)) {
+            problems.add(INTER_BROKER + "=" + ownMechanism
+                    + ": it must be among the mechanisms of the inter-broker listener, "
+                    + ListenerKey.inForce(config, name, MECHANISMS) + "=" + mechanisms);
+        }
+        for (Object mechanism : mechanisms) {
+            String key = mechanism.toString().toLowerCase(Locale.ROOT) + "." + SaslConfigs.SASL_JAAS_CONFIG;
+            if (values.get(key) instanceof Password entry) {
+                jaasProblem(name.configPrefix() + key, entry).ifPresent(problems::add);
+            }
+        }
+    }
+
+    /** Why Kafka's parser refuses a JAAS entry. Its own message may quote a part of a password. */
+    static Optional<String> jaasProblem(String key, Password entry) {
+        try {
+            var unused = JaasContext.loadClientContext(Map.of(SaslConfigs.SASL_JAAS_CONFIG, entry));
+            return Optional.empty();
+        } catch (RuntimeException refused) {
+            boolean disallowed =
+                    String.valueOf(refused.getMessage()).contains(JaasUtils.DISALLOWED_LOGIN_MODULES_CONFIG);
+            return Optional.of(key + ": "
+                    + (disallowed
+                            ? "its login module is not allowed; see the system property "
+                                    + JaasUtils.DISALLOWED_LOGIN_MODULES_CONFIG
+                            : "it must be one JAAS entry of the form: CLASS required name=\"value\" ...;"));
+        }
+    }
+}

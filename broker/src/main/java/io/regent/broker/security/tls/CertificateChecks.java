@@ -1,0 +1,206 @@
+package io.regent.broker.security.tls;
+
+import com.google.common.base.Throwables;
+import io.regent.broker.BrokerConfig;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.security.auth.SslEngineFactory;
+
+/** Finds what is wrong with the key stores and trust stores of a broker's listeners. Reads the files; any thread. */
+public final class CertificateChecks {
+    /** Long enough to get a certificate by a manual process. */
+    static final Duration WARNING_PERIOD = Duration.ofDays(30);
+
+    /**
+     * @param fatal whether a broker does not start with it, neither Kafka's nor Regent's
+     * @param message names the listener, the key, the file and what is wrong; never a password
+     */
+    public record Finding(boolean fatal, String message) {}
+
+    private final ListenerStores listener;
+    private final Instant now;
+
+    CertificateChecks(ListenerStores listener, Instant now) {
+        this.listener = listener;
+        this.now = now;
+    }
+
+    /** The findings of all listeners with TLS. */
+    public static List<Finding> of(BrokerConfig config, Instant now) {
+        return ListenerStores.of(config).stream()
+                .flatMap(listener -> of(listener, now).stream())
+                .toList();
+    }
+
+    public static List<Finding> of(ListenerStores listener, Instant now) {
+        CertificateChecks checks = new CertificateChecks(listener, now);
+        List<Finding> failures = checks.findings(true, checks.loadFailures());
+        if (!failures.isEmpty()) {
+            return failures;
+        }
+        try (TlsContext context = TlsContext.server(listener.values(), null, false)) {
+            return checks.ofLoaded(context.engines());
+        } catch (RuntimeException e) {
+            return checks.findings(
+                    true, List.of("TLS cannot be set up with its ssl.* keys: " + Throwables.getRootCause(e)));
+        }
+    }
+
+    /** Another factory may give the keys of stores another meaning. */
+    private List<String> loadFailures() {
+        return hasOwnFactory()
+                ? List.of()
+                : Stream.of(Store.values())
+                        .flatMap(store -> new StoreFailures(listener, store).find().stream())
+                        .toList();
+    }
+
+    private boolean hasOwnFactory() {
+        return listener.values().get(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG) != null;
+    }
+
+    private List<Finding> ofLoaded(SslEngineFactory engines) {
+        List<List<X509Certificate>> chains = Store.KEYSTORE.chains(engines);
+        List<String> unusable = new ArrayList<>();
+        List<String> doubtful = new ArrayList<>(expiring(engines));
+        if (chains.isEmpty() && !hasOwnFactory()) {
+            unusable.add(about(
+                    Store.KEYSTORE,
+                    engines.keystore() == null
+                            ? "it is not set, so the listener has no private key"
+                            : "it contains no private key"));
+        }
+        if (engines.truststore() != null && Store.TRUSTSTORE.chains(engines).isEmpty()) {
+            unusable.add(about(
+                    Store.TRUSTSTORE,
+                    "it contains no certificate, or cannot be read without "
+                            + listener.inForce(Store.TRUSTSTORE.key("password"))));
+        }
+        unusable.addAll(invalid(engines));
+        wrongHost(chains).ifPresent(doubtful::add);
+        Optional<String> refusal = listener.isInterBroker() ? handshakeFailure() : Optional.empty();
+        if (refusal.isPresent() && unusable.isEmpty()) {
+            unusable.add(chains.stream()
+                    .flatMap(chain -> untrusted(chain, engines).stream())
+                    .findFirst()
+                    .orElse(about(
+                            Store.KEYSTORE,
+                            "brokers with these ssl.* keys cannot connect to each other: " + refusal.get())));
+        }
+        return Stream.concat(findings(refusal.isPresent(), unusable).stream(), findings(false, doubtful).stream())
+                .toList();
+    }
+
+    /** Kafka starts only if its inter-broker listener can complete a handshake with itself. */
+    private Optional<String> handshakeFailure() {
+        try {
+            TlsContext.server(listener.values(), null, true).close();
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.of(Throwables.getRootCause(e).toString());
+        }
+    }
+
+    /** The findings that depend on the time: certificates that are not valid now, or expire soon. */
+    List<Finding> ofDates(SslEngineFactory engines) {
+        return findings(
+                false,
+                Stream.concat(invalid(engines).stream(), expiring(engines).stream())
+                        .toList());
+    }
+
+    /** Trust stores often keep authorities that have expired, which matters only if no other is left. */
+    private List<String> invalid(SslEngineFactory engines) {
+        List<String> found = new ArrayList<>();
+        for (Store store : Store.values()) {
+            List<X509Certificate> all = certificates(store, engines);
+            List<String> invalid =
+                    all.stream().flatMap(each -> invalidity(each).stream()).toList();
+            if (store == Store.KEYSTORE || invalid.size() == all.size()) {
+                invalid.forEach(why -> found.add(about(store, why)));
+            }
+        }
+        return found;
+    }
+
+    private Optional<String> invalidity(X509Certificate certificate) {
+        Instant start = certificate.getNotBefore().toInstant();
+        if (now.isBefore(start)) {
+            return Optional.of(title(certificate) + " is not yet valid; it will be from " + start);
+        }
+        return now.isAfter(end(certificate))
+                ? Optional.of(title(certificate) + " expired at " + end(certificate))
+                : Optional.empty();
+    }
+
+    private List<String> expiring(SslEngineFactory engines) {
+        return Stream.of(Store.values())
+                .flatMap(store -> certificates(store, engines).stream()
+                        .filter(each -> !now.isAfter(end(each))
+                                && now.plus(WARNING_PERIOD).isAfter(end(each)))
+                        .map(each -> about(store, title(each) + " expires soon, at " + end(each) + "; renew it")))
+                .toList();
+    }
+
+    private Optional<String> wrongHost(List<List<X509Certificate>> chains) {
+        List<HostNames> valid =
+                chains.stream().map(chain -> HostNames.of(chain.getFirst())).toList();
+        return listener.advertisedHost()
+                .filter(host -> !valid.isEmpty() && valid.stream().noneMatch(names -> names.contains(host)))
+                .map(host -> about(
+                        Store.KEYSTORE,
+                        title(chains.getFirst().getFirst()) + " is for " + valid.getFirst()
+                                + ", not for the advertised host " + host
+                                + "; clients and brokers that verify host names cannot connect"));
+    }
+
+    private Optional<String> untrusted(List<X509Certificate> chain, SslEngineFactory engines) {
+        try {
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(engines.truststore());
+            // The key exchange that Java names for TLS 1.3.
+            ((X509TrustManager) trust.getTrustManagers()[0])
+                    .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            return Optional.empty();
+        } catch (GeneralSecurityException e) {
+            String trustStore = listener.describe(Store.TRUSTSTORE)
+                    + (engines.truststore() == null ? " (not set, so Java's own)" : "");
+            return Optional.of(about(
+                    Store.KEYSTORE,
+                    title(chain.getFirst()) + ", issued by " + chain.getFirst().getIssuerX500Principal()
+                            + ", is not trusted by " + trustStore + ", so brokers cannot connect to each other: "
+                            + Throwables.getRootCause(e).getMessage()));
+        }
+    }
+
+    static List<X509Certificate> certificates(Store store, SslEngineFactory engines) {
+        return store.chains(engines).stream().flatMap(List::stream).distinct().toList();
+    }
+
+    private static Instant end(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant();
+    }
+
+    private static String title(X509Certificate certificate) {
+        return "the certificate of " + certificate.getSubjectX500Principal();
+    }
+
+    private String about(Store store, String what) {
+        return listener.describe(store) + ": " + what;
+    }
+
+    private List<Finding> findings(boolean fatal, List<String> messages) {
+        return messages.stream()
+                .map(message -> new Finding(fatal, "Listener " + listener.name().value() + ": " + message))
+                .toList();
+    }
+}

@@ -2,6 +2,7 @@ package io.regent.broker;
 
 import com.google.common.net.HostAndPort;
 import io.regent.controller.ControllerSettings;
+import io.regent.controller.zk.client.ZkSecurity;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
@@ -57,6 +58,10 @@ public final class RegentConfigs {
             "Whether this node takes over from an active controller that is not preferred. A preferred controller"
                     + " is never replaced by another preferred node.";
 
+    private static final String ZOOKEEPER_JAAS_DOC =
+            "The JAAS entry with which this node logs in to ZooKeeper, in the format of sasl.jaas.config. If it is not"
+                    + " set, the section Client of the JAAS file is used, if there is one.";
+
     public static final String NODE_ROLES_CONFIG = "regent.node.roles";
     public static final String ROLE_BROKER = "broker";
     public static final String ROLE_CONTROLLER = "controller";
@@ -84,6 +89,12 @@ public final class RegentConfigs {
                         ConfigDef.ValidString.in(FAILURE_DETECTION_CONNECTION, FAILURE_DETECTION_SESSION),
                         ConfigDef.Importance.MEDIUM,
                         FAILURE_DETECTION_DOC)
+                .define(
+                        ZkSecurity.JAAS_CONFIG,
+                        ConfigDef.Type.PASSWORD,
+                        null,
+                        ConfigDef.Importance.MEDIUM,
+                        ZOOKEEPER_JAAS_DOC)
                 .define(
                         HEARTBEAT_TIMEOUT_MS_CONFIG,
                         ConfigDef.Type.LONG,

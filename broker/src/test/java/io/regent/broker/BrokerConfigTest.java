@@ -324,7 +324,6 @@ class BrokerConfigTest {
                 "default.replication.factor | 0              | default.replication.factor=0 | at least 1",
                 "inter.broker.protocol.version | 2.8-IV1     | inter.broker.protocol.version=2.8-IV1 | 3.0-IV0",
                 "inter.broker.protocol.version | nine        | inter.broker.protocol.version | nine",
-                "zookeeper.set.acl         | true            | zookeeper.set.acl=true | not supported",
                 "authorizer.class.name     | a.B             | authorizer.class.name=a.B | not supported",
                 "create.topic.policy.class.name | java.lang.String | create.topic.policy | implement CreateTopicPolicy",
                 "replica.selector.class    | a.B             | replica.selector.class=a.B | no such class",

@@ -46,10 +46,6 @@ class EveryKeyTest {
             "remote.log.storage.system.enable",
             "true",
             "zookeeper.metadata.migration.enable",
-            "true",
-            "zookeeper.set.acl",
-            "true",
-            "zookeeper.ssl.client.enable",
             "true");
 
     /** Keys that are read before the start or from a copy, by the test that shows their effect. */

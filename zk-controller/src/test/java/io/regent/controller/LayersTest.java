@@ -36,6 +36,7 @@ class LayersTest {
                         "io.regent.controller.detect",
                         "io.regent.controller.link",
                         "io.regent.controller.zk.client",
+                        "io.regent.controller.zk.server",
                         "io.regent.controller.zk.cache",
                         "io.regent.controller.zk.registry",
                         "io.regent.controller.zk.store")

@@ -2,6 +2,7 @@ package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
+import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZooKeeperSession;
@@ -31,7 +32,8 @@ public record ClusterConnection(
                 config.zookeeperConnect(),
                 config.zookeeperSessionTimeoutMs(),
                 config.zookeeperConnectionTimeoutMs(),
-                config.getInt(ZkConfigs.ZK_MAX_IN_FLIGHT_REQUESTS_CONFIG));
+                config.getInt(ZkConfigs.ZK_MAX_IN_FLIGHT_REQUESTS_CONFIG),
+                ZkSecurity.of(config.given()));
         if (!config.hasBrokerRole()) {
             // A controller-only node needs existing brokers. With a mistyped path it would wait for them forever.
             ClusterSearch.require(settings);

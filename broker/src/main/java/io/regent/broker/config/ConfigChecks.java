@@ -22,10 +22,8 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
  * <p>Pure functions that return messages. Each message contains the key, the value and the reason.
  */
 public final class ConfigChecks {
-    /** Kafka's switches for security and storage that Regent does not support. Ignoring them silently would mislead users. */
+    /** Kafka's switches for migration and storage that Regent does not support. Ignoring them silently would mislead users. */
     private static final Map<String, String> SWITCHES_WITHOUT_EFFECT_HERE = Map.of(
-            ZkConfigs.ZK_ENABLE_SECURE_ACLS_CONFIG, "ACLs on znodes are not supported",
-            ZkConfigs.ZK_SSL_CLIENT_ENABLE_CONFIG, "TLS to ZooKeeper is not supported",
             KRaftConfigs.MIGRATION_ENABLED_CONFIG, "migration to KRaft is not supported",
             RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP, "tiered storage is not supported");
 

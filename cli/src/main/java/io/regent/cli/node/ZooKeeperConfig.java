@@ -1,6 +1,8 @@
 package io.regent.cli.node;
 
+import com.google.common.collect.Maps;
 import io.regent.cli.common.CommandFailure;
+import io.regent.controller.zk.server.ZkServerSecurity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 
@@ -57,8 +60,27 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
         } catch (IOException | ConfigException | IllegalArgumentException e) {
             throw new CommandFailure("invalid ZooKeeper configuration: " + reason(e), e);
         }
-        if (getClientPortAddress() == null) {
-            throw new CommandFailure("invalid ZooKeeper configuration: clientPort is not set");
+        if (getClientPortAddress() == null && getSecureClientPortAddress() == null) {
+            throw new CommandFailure("invalid ZooKeeper configuration: clientPort is not set, nor is secureClientPort");
+        }
+    }
+
+    /**
+     * Puts the TLS and SASL settings into force in this JVM. To be called after {@link #parse}.
+     *
+     * @throws CommandFailure naming the key, the file and the fault
+     */
+    ZkServerSecurity installSecurity() {
+        Map<String, String> keys = Maps.fromProperties(read);
+        if (keys.containsKey(ZkServerSecurity.JAAS_FILE)) {
+            System.setProperty(
+                    ZkServerSecurity.JAAS_FILE,
+                    keys.get(ZkServerSecurity.JAAS_FILE).trim());
+        }
+        try {
+            return ZkServerSecurity.install(keys);
+        } catch (KafkaException e) {
+            throw new CommandFailure("invalid ZooKeeper configuration: " + e.getMessage(), e);
         }
     }
 
@@ -79,7 +101,10 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
                         key + " is empty or too short: use an absolute path, or one that begins with ./");
             }
         }
-        super.parseProperties(properties);
+        // ZooKeeper's parser turns each key that it does not know into a system property, which JMX shows.
+        Properties withoutLogins = (Properties) properties.clone();
+        withoutLogins.remove(ZkServerSecurity.JAAS_CONFIG);
+        super.parseProperties(withoutLogins);
     }
 
     /**

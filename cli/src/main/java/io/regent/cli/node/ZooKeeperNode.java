@@ -1,6 +1,7 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.controller.zk.server.ZkServerSecurity;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.BindException;
@@ -9,6 +10,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.zookeeper.server.DatadirCleanupManager;
 import org.apache.zookeeper.server.ServerConfig;
 import org.apache.zookeeper.server.ZooKeeperServerMain;
@@ -42,7 +45,7 @@ public final class ZooKeeperNode implements Runnable {
     @Override
     public void run() {
         config.parse();
-        try {
+        try (ZkServerSecurity security = config.installSecurity()) {
             DatadirCleanupManager cleanup = new DatadirCleanupManager(
                     config.getDataDir(),
                     config.getDataLogDir(),
@@ -55,8 +58,7 @@ public final class ZooKeeperNode implements Runnable {
                 runAlone();
             }
         } catch (BindException e) {
-            throw new CommandFailure(
-                    "cannot listen on " + text(config.getClientPortAddress()) + ": " + messageOf(e), e);
+            throw new CommandFailure("cannot listen on " + addresses() + ": " + messageOf(e), e);
         } catch (DatadirException e) {
             throw new CommandFailure("cannot use the data directory " + config.getDataDir() + ": " + messageOf(e), e);
         } catch (IOException | AdminServerException e) {
@@ -97,8 +99,16 @@ public final class ZooKeeperNode implements Runnable {
     private void announceServing(String role) {
         long sinceStartMs = System.currentTimeMillis()
                 - ManagementFactory.getRuntimeMXBean().getStartTime();
-        announce.accept("ZooKeeper serves on " + text(config.getClientPortAddress()) + " (" + role + ", data in "
-                + config.getDataDir() + ") after " + sinceStartMs + " ms");
+        announce.accept("ZooKeeper serves on " + addresses() + " (" + role + ", data in " + config.getDataDir()
+                + ") after " + sinceStartMs + " ms");
+    }
+
+    private String addresses() {
+        return Stream.concat(
+                        Stream.ofNullable(config.getClientPortAddress()).map(ZooKeeperNode::text),
+                        Stream.ofNullable(config.getSecureClientPortAddress())
+                                .map(secure -> text(secure) + " with TLS"))
+                .collect(Collectors.joining(" and "));
     }
 
     private static String text(InetSocketAddress address) {

@@ -1,9 +1,8 @@
 package io.regent.cli.node;
 
+import io.regent.controller.zk.client.ServerStatus;
+import io.regent.controller.zk.client.ZkSecurity;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Checks whether a ZooKeeper server on this machine serves, with {@code srvr}: the four-letter word that is allowed by default.
@@ -11,28 +10,33 @@ import java.nio.charset.StandardCharsets;
  * <p>Stateless; any thread.
  */
 public final class ZooKeeperProbe {
-    private static final int MAX_REPLY_BYTES = 4_096;
     private static final String MODE = "Mode: ";
 
     private ZooKeeperProbe() {}
 
-    /** Whether the server responds to {@code srvr} within the timeout, in any mode. */
+    /** On a port without TLS. */
     public static boolean serves(String host, int port, int timeoutMs) {
-        return answer(host, port, timeoutMs).contains(MODE);
+        return serves(host, port, timeoutMs, ZkSecurity.NONE);
+    }
+
+    /** Whether the server responds to {@code srvr} within the timeout, in any mode. */
+    public static boolean serves(String host, int port, int timeoutMs, ZkSecurity security) {
+        return status(host, port, timeoutMs, security).contains(MODE);
+    }
+
+    /** On a port without TLS. */
+    public static boolean leads(String host, int port, int timeoutMs) {
+        return leads(host, port, timeoutMs, ZkSecurity.NONE);
     }
 
     /** Whether the server leads its ensemble. */
-    public static boolean leads(String host, int port, int timeoutMs) {
-        return answer(host, port, timeoutMs).contains(MODE + "leader");
+    public static boolean leads(String host, int port, int timeoutMs, ZkSecurity security) {
+        return status(host, port, timeoutMs, security).contains(MODE + "leader");
     }
 
-    private static String answer(String host, int port, int timeoutMs) {
-        try (Socket socket = new Socket()) {
-            socket.setSoTimeout(timeoutMs);
-            socket.connect(new InetSocketAddress(host, port), timeoutMs);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            byte[] reply = socket.getInputStream().readNBytes(MAX_REPLY_BYTES);
-            return new String(reply, StandardCharsets.US_ASCII);
+    private static String status(String host, int port, int timeoutMs, ZkSecurity security) {
+        try {
+            return ServerStatus.read(host, port, security, timeoutMs);
         } catch (IOException e) {
             return "";
         }

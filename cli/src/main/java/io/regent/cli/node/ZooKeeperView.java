@@ -2,6 +2,8 @@ package io.regent.cli.node;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.controller.zk.client.Curators;
+import io.regent.controller.zk.client.ZkRefusedException;
+import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BadZnodeException;
@@ -10,9 +12,11 @@ import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 
@@ -30,15 +34,37 @@ public final class ZooKeeperView implements AutoCloseable {
         this.curator = curator;
     }
 
-    /** @throws CommandFailure if ZooKeeper does not respond in time */
+    /** Secured as ZooKeeper's system properties and the JAAS file say. */
     public static ZooKeeperView connect(String connectString, int timeoutMs) {
-        return new ZooKeeperView(open(connectString, SESSION_TIMEOUT_MS, timeoutMs));
+        return connect(connectString, timeoutMs, security(Map.of()));
+    }
+
+    /** @throws CommandFailure if ZooKeeper does not respond in time, or the TLS handshake or the login fails */
+    public static ZooKeeperView connect(String connectString, int timeoutMs, ZkSecurity security) {
+        return new ZooKeeperView(open(connectString, SESSION_TIMEOUT_MS, timeoutMs, security));
+    }
+
+    /** {@link ZkSecurity#of} for commands: it reports errors as {@link CommandFailure}. */
+    public static ZkSecurity security(Map<String, ?> config) {
+        try {
+            return ZkSecurity.of(config);
+        } catch (ConfigException e) {
+            throw new CommandFailure(e.getMessage(), e);
+        }
+    }
+
+    /** Secured as ZooKeeper's system properties and the JAAS file say. */
+    public static CuratorFramework open(String connectString, int sessionTimeoutMs, int timeoutMs) {
+        return open(connectString, sessionTimeoutMs, timeoutMs, security(Map.of()));
     }
 
     /** {@link Curators#connect} for commands: it reports errors as {@link CommandFailure}. */
-    public static CuratorFramework open(String connectString, int sessionTimeoutMs, int timeoutMs) {
+    public static CuratorFramework open(
+            String connectString, int sessionTimeoutMs, int timeoutMs, ZkSecurity security) {
         try {
-            return Curators.connect(connectString, sessionTimeoutMs, timeoutMs);
+            return Curators.connect(connectString, sessionTimeoutMs, timeoutMs, security);
+        } catch (ZkRefusedException e) {
+            throw new CommandFailure(e.getMessage(), e);
         } catch (TimeoutException e) {
             throw new CommandFailure(
                     "ZooKeeper at " + connectString + " did not respond within " + timeoutMs + " ms", e);

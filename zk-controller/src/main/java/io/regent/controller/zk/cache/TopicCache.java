@@ -3,7 +3,7 @@ package io.regent.controller.zk.cache;
 import com.google.common.collect.Lists;
 import io.regent.controller.event.Event.ObservedTopic;
 import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.PlainClientConfig;
+import io.regent.controller.zk.client.ClientConfig;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
@@ -48,7 +48,7 @@ public final class TopicCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicCache.class);
 
-    /** Two znodes a topic, of 1 MB each at most, so that the reply fits {@link PlainClientConfig#MAX_REPLY_BYTES}. */
+    /** Two znodes a topic, of 1 MB each at most, so that the reply fits {@link ClientConfig#MAX_REPLY_BYTES}. */
     static final int TOPIC_BATCH = 50;
 
     /** Reading this many topics in batches costs about as much as one watch event, which ZooKeeper sends by itself. */

@@ -22,8 +22,8 @@ final class Chroot {
      * @throws ZkUnreachableException when ZooKeeper does not respond in time
      */
     static void create(ZkSettings settings) throws InterruptedException {
-        try (CuratorFramework curator =
-                Curators.connect(settings.servers(), settings.sessionTimeoutMs(), settings.connectionTimeoutMs())) {
+        try (CuratorFramework curator = Curators.connect(
+                settings.servers(), settings.sessionTimeoutMs(), settings.connectionTimeoutMs(), settings.security())) {
             curator.create().creatingParentsIfNeeded().forPath(settings.chroot(), null);
             LOG.info("Created the chroot {} of zookeeper.connect", settings.chroot());
         } catch (KeeperException.NodeExistsException e) {

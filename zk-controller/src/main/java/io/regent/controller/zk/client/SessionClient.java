@@ -38,7 +38,7 @@ final class SessionClient extends ZooKeeper {
                 password,
                 false,
                 servers,
-                new PlainClientConfig());
+                new ClientConfig(settings.security()));
         // The client names its send and event threads after the thread that creates it. They end with the session.
         EssentialThreads.current()
                 .watchStarted(

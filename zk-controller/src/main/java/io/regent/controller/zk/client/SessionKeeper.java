@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.apache.kafka.common.utils.ExponentialBackoff;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
-import org.apache.zookeeper.ZooKeeper.States;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +27,14 @@ final class SessionKeeper {
 
     /** Is notified of the session's state. */
     interface Listener {
-        /** A server has confirmed the session. */
+        /** A server has confirmed the session, and the login is complete if there is one. */
         void connected();
+
+        /** The server has served the first request of this connection. */
+        void accepted();
+
+        /** The login has failed, or the server requires one. It is tried again. */
+        void refused();
 
         /** The connection is lost. The session may still exist. */
         void disconnected();
@@ -69,7 +75,7 @@ final class SessionKeeper {
         this.settings = settings;
         this.thread = thread;
         this.listener = listener;
-        this.handle = new ZooKeeperHandle(thread, listener::callSucceeded);
+        this.handle = new ZooKeeperHandle(settings.security(), thread, listener::callSucceeded);
         this.clientLimitMs = settings.sessionTimeoutMs() * 4L / 3;
         this.loginBackoff = new ExponentialBackoff(RETRY_MS, 2, settings.sessionTimeoutMs() * 2L, 0);
         open(SessionClient.NEW_SESSION, SessionClient.NO_PASSWORD);
@@ -90,6 +96,7 @@ final class SessionKeeper {
         private final long sinceMs = thread.nowMs();
         private final SessionClient zooKeeper;
         private boolean wasConnected;
+        private boolean loginFailed;
 
         Client(long sessionId, byte[] password) throws IOException {
             zooKeeper =
@@ -101,7 +108,7 @@ final class SessionKeeper {
         public void process(WatchedEvent event) {
             if (event.getType() == EventType.None) {
                 thread.execute(() -> {
-                    if (this == client && !released) {
+                    if (this == client && !released && !loginFailed) {
                         observe(event);
                     }
                 });
@@ -120,16 +127,17 @@ final class SessionKeeper {
     private void observe(WatchedEvent event) {
         switch (event.getState()) {
             case SyncConnected -> {
-                generation++;
                 client.wasConnected = true;
-                connected = true;
-                // This server may lag behind the last one. Later reads wait for this.
-                var unused = handle.sync("/");
-                listener.connected();
+                if (!settings.security().hasLogin()) {
+                    connected();
+                }
             }
+            case SaslAuthenticated -> connected();
             case Disconnected -> {
-                failedLogins = 0;
-                if (connected) {
+                if (Refusals.wasLoginRejected(client.zooKeeper)) {
+                    loginFailed();
+                } else if (connected) {
+                    failedLogins = 0;
                     replaceClientIn(clientLimitMs);
                     disconnected();
                 }
@@ -148,6 +156,19 @@ final class SessionKeeper {
         }
     }
 
+    private void connected() {
+        generation++;
+        connected = true;
+        // This server may lag behind the last one. Later reads wait for this.
+        Calls.then(handle.sync("/"), synced -> listener.accepted(), failure -> {
+            if (failure.is(Code.SESSIONCLOSEDREQUIRESASLAUTH)) {
+                LOG.error(Refusals.LOGIN_REQUIRED);
+                listener.refused();
+            }
+        });
+        listener.connected();
+    }
+
     private void disconnected() {
         if (connected) {
             connected = false;
@@ -156,12 +177,13 @@ final class SessionKeeper {
     }
 
     private void loginFailed() {
-        if (client.zooKeeper.getState() != States.AUTH_FAILED) {
-            LOG.warn("SASL login for ZooKeeper failed; the session continues without authentication");
-            return;
-        }
+        // Without a ticket from the KDC the client would continue anonymously, and keep a session that can write
+        // nothing.
+        client.loginFailed = true;
+        abandon(client.zooKeeper);
         long delayMs = loginBackoff.backoff(failedLogins++);
-        LOG.error("ZooKeeper rejected this node's login; retrying in {} ms", delayMs);
+        LOG.error("This node's login to ZooKeeper has failed; retrying in {} ms", delayMs);
+        listener.refused();
         replaceClientIn(delayMs);
         disconnected();
     }
@@ -181,13 +203,26 @@ final class SessionKeeper {
             open(SessionClient.NEW_SESSION, SessionClient.NO_PASSWORD);
             return;
         }
+        SessionClient before = client.zooKeeper;
+        if (!client.loginFailed) {
+            warnOfNoServer();
+            abandon(before);
+        }
+        open(before.getSessionId(), before.getSessionPasswd());
+    }
+
+    private void warnOfNoServer() {
         LOG.warn(
                 "No ZooKeeper server of {} has accepted this node; retrying with a new client. If ZooKeeper is running, check its log: it refuses clients"
                         + " that have seen newer data than it has, for example after a start with an empty or old dataDir",
                 settings.servers());
-        SessionClient before = client.zooKeeper;
-        Thread.ofPlatform().daemon().name("zookeeper-abandon").start(before::abandonSession);
-        open(before.getSessionId(), before.getSessionPasswd());
+        if (settings.security().hasTls()) {
+            Refusals.logHandshakes(settings);
+        }
+    }
+
+    private static void abandon(SessionClient zooKeeper) {
+        Thread.ofPlatform().daemon().name("zookeeper-abandon").start(zooKeeper::abandonSession);
     }
 
     private void open(long sessionId, byte[] password) {

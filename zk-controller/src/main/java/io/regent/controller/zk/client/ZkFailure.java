@@ -10,9 +10,23 @@ public final class ZkFailure extends RuntimeException {
     private final String path;
 
     public ZkFailure(Code code, String path) {
-        super(code + " at " + path, null, false, false);
+        super(code + " at " + path + remedy(code), null, false, false);
         this.code = code;
         this.path = path;
+    }
+
+    private static String remedy(Code code) {
+        return switch (code) {
+            case NOAUTH ->
+                " (the ACL of this znode or of its parent does not allow it: give this node the same ZooKeeper login as"
+                        + " the other brokers, or change the ACL)";
+            case INVALIDACL ->
+                " (" + ZkSecurity.SET_ACL
+                        + " is true, but ZooKeeper knows no identity of this node: the server needs an"
+                        + " authProvider for SASL, or must ask for client certificates)";
+            case SESSIONCLOSEDREQUIRESASLAUTH -> " (" + Refusals.LOGIN_REQUIRED + ")";
+            default -> "";
+        };
     }
 
     /** The failure with which a future completed. Any other exception is a bug, and thrown as the cause of an {@link IllegalStateException}. */

@@ -31,7 +31,7 @@ public interface ZkHandle {
     /** The names of a znode's children; empty when it does not exist. */
     CompletableFuture<List<String>> children(String path);
 
-    /** Applies all of these operations or none. Fails with the code and path of the first one that failed. */
+    /** Applies all of these operations or none. Fails with the code and path of the first one that failed. Each new znode gets the ACL of its path. */
     CompletableFuture<List<OpResult>> multi(List<Op> ops);
 
     /** Creates a znode. Returns its path, which for a sequential znode ends with its number. */

@@ -9,9 +9,15 @@ package io.regent.controller.zk.client;
  * @param maxInFlight {@code zookeeper.max.in.flight.requests}: how many batches are in flight at once
  * @param maxWatchedWrites after this many writes in a row, by this node or by the active controller, a node may pause its
  *     watches on topics
+ * @param security TLS, the login, and the ACLs of new znodes
  */
 public record ZkSettings(
-        String connect, int sessionTimeoutMs, int connectionTimeoutMs, int maxInFlight, int maxWatchedWrites) {
+        String connect,
+        int sessionTimeoutMs,
+        int connectionTimeoutMs,
+        int maxInFlight,
+        int maxWatchedWrites,
+        ZkSecurity security) {
 
     /** Kafka's default of {@code zookeeper.max.in.flight.requests}. */
     public static final int DEFAULT_MAX_IN_FLIGHT = 10;
@@ -23,7 +29,17 @@ public record ZkSettings(
     private static final long EXPIRY_MARGIN_MS = 4_000;
 
     public ZkSettings(String connect, int sessionTimeoutMs, int connectionTimeoutMs, int maxInFlight) {
-        this(connect, sessionTimeoutMs, connectionTimeoutMs, maxInFlight, DEFAULT_MAX_WATCHED_WRITES);
+        this(connect, sessionTimeoutMs, connectionTimeoutMs, maxInFlight, ZkSecurity.NONE);
+    }
+
+    public ZkSettings(
+            String connect, int sessionTimeoutMs, int connectionTimeoutMs, int maxInFlight, ZkSecurity security) {
+        this(connect, sessionTimeoutMs, connectionTimeoutMs, maxInFlight, DEFAULT_MAX_WATCHED_WRITES, security);
+    }
+
+    public ZkSettings(
+            String connect, int sessionTimeoutMs, int connectionTimeoutMs, int maxInFlight, int maxWatchedWrites) {
+        this(connect, sessionTimeoutMs, connectionTimeoutMs, maxInFlight, maxWatchedWrites, ZkSecurity.NONE);
     }
 
     public ZkSettings {

@@ -15,7 +15,6 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.WatcherType;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.Stat;
 
 /**
@@ -29,12 +28,14 @@ import org.apache.zookeeper.data.Stat;
 final class ZooKeeperHandle implements ZkHandle {
 
     volatile SessionClient zooKeeper;
+    private final ZkSecurity security;
     private final Executor thread;
     private final LongConsumer latenciesMs;
     private volatile OneShotWatches oneShotWatches;
 
     /** {@link #use} must be called before anything else. */
-    ZooKeeperHandle(Executor thread, LongConsumer latenciesMs) {
+    ZooKeeperHandle(ZkSecurity security, Executor thread, LongConsumer latenciesMs) {
+        this.security = security;
         this.latenciesMs = latenciesMs;
         this.thread = thread;
     }
@@ -146,7 +147,7 @@ final class ZooKeeperHandle implements ZkHandle {
     public CompletableFuture<List<OpResult>> multi(List<Op> ops) {
         CompletableFuture<List<OpResult>> future = timedCall();
         zooKeeper.multi(
-                ops,
+                security.setsAcls() ? ZnodeAcls.secured(ops) : ops,
                 (rc, p, ctx, results) -> {
                     if (rc == Code.OK.intValue()) {
                         complete(future, results);
@@ -180,7 +181,7 @@ final class ZooKeeperHandle implements ZkHandle {
         zooKeeper.create(
                 path,
                 data,
-                Ids.OPEN_ACL_UNSAFE,
+                security.acls(path),
                 mode,
                 (rc, p, ctx, name) -> settle(future, rc, path, () -> name),
                 (Object) null);

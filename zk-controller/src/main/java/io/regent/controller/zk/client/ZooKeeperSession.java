@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,20 +69,30 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     /**
      * Opens the session, and creates the chroot if it is missing. Blocks.
      *
-     * @throws ZkUnreachableException when ZooKeeper does not respond in time
+     * @throws ZkUnreachableException when ZooKeeper does not respond in time, or the TLS handshake or the login fails
      */
     public void connect() {
         try {
-            requireValid(settings.connect());
+            requireValid(settings);
             thread.execute(this::open);
-            ZkHandle first = firstSession.get(settings.connectionTimeoutMs(), TimeUnit.MILLISECONDS);
+            ZkHandle first = Refusals.await(
+                    firstSession, settings.connect(), settings.security(), settings.connectionTimeoutMs());
             if (!settings.chroot().isEmpty()
                     && first.read("/")
                             .get(settings.connectionTimeoutMs(), TimeUnit.MILLISECONDS)
                             .isEmpty()) {
                 Chroot.create(settings);
             }
-        } catch (TimeoutException | ExecutionException e) {
+        } catch (ZkRefusedException e) {
+            close();
+            throw ZkUnreachableException.unusable(settings, e);
+        } catch (ExecutionException e) {
+            close();
+            ZkFailure failure = ZkFailure.of(e);
+            throw failure.outcomeUnknown()
+                    ? ZkUnreachableException.timedOut(settings)
+                    : ZkUnreachableException.unusable(settings, failure);
+        } catch (TimeoutException e) {
             close();
             throw ZkUnreachableException.timedOut(settings);
         } catch (InterruptedException e) {
@@ -98,11 +109,11 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         });
     }
 
-    private static void requireValid(String connect) {
+    private static void requireValid(ZkSettings settings) {
         try {
-            var unused = new ConnectStringParser(connect);
+            var unused = new ConnectStringParser(settings.connect());
         } catch (IllegalArgumentException e) {
-            throw new ZkUnreachableException("zookeeper.connect=" + connect + " cannot be used: " + e.getMessage());
+            throw ZkUnreachableException.unusable(settings, e);
         }
     }
 
@@ -240,12 +251,21 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
             if (handle.isEmpty()) {
                 LOG.info("Opened ZooKeeper session 0x{}", id);
                 handle = Optional.of(present);
-                firstSession.complete(present);
                 announce(listener -> listener.began(present));
             } else {
                 LOG.info("Reconnected ZooKeeper session 0x{}", id);
                 announce(listener -> listener.reconnected(present));
             }
+        }
+
+        @Override
+        public void accepted() {
+            firstSession.complete(keeper.handle());
+        }
+
+        @Override
+        public void refused() {
+            firstSession.completeExceptionally(new ZkFailure(Code.AUTHFAILED, "/"));
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BadZnodeException;
@@ -24,7 +25,6 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -303,7 +303,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private void create(ZkHandle handle, List<Op> before, long previousEpoch) {
         byte[] data = BrokerZnode.encode(wanted);
         List<Op> ops = new ArrayList<>(before);
-        ops.add(Op.create(path(), data, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL));
+        ops.add(ZnodeAcls.create(path(), data, CreateMode.EPHEMERAL));
         if (marks) {
             ops.add(RegistrationMarks.mark(wanted.id(), mark(previousEpoch)));
         }

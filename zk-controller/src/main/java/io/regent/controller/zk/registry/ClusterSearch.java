@@ -29,8 +29,8 @@ public final class ClusterSearch {
      */
     public static void require(ZkSettings settings) {
         String others;
-        try (CuratorFramework curator =
-                Curators.connect(settings.servers(), settings.sessionTimeoutMs(), settings.connectionTimeoutMs())) {
+        try (CuratorFramework curator = Curators.connect(
+                settings.servers(), settings.sessionTimeoutMs(), settings.connectionTimeoutMs(), settings.security())) {
             if (holdsCluster(curator, settings.chroot())) {
                 return;
             }
@@ -41,8 +41,7 @@ public final class ClusterSearch {
             Thread.currentThread().interrupt();
             throw ZkUnreachableException.timedOut(settings);
         } catch (Exception e) {
-            throw new ZkUnreachableException(
-                    "zookeeper.connect=" + settings.connect() + " cannot be used: " + e.getMessage());
+            throw ZkUnreachableException.unusable(settings, e);
         }
         throw new IllegalStateException("zookeeper.connect=" + settings.connect()
                 + ": there is no cluster under the path "

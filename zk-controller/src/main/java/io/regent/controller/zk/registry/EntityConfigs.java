@@ -7,6 +7,7 @@ import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -23,7 +24,6 @@ import java.util.function.UnaryOperator;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.common.PathUtils;
 
 /**
@@ -213,7 +213,7 @@ public final class EntityConfigs {
     }
 
     private static Op create(String path, byte[] data, CreateMode mode) {
-        return Op.create(path, data, Ids.OPEN_ACL_UNSAFE, mode);
+        return ZnodeAcls.create(path, data, mode);
     }
 
     /** The parents that exist only for a user's clients, nearest first; empty for other entities. */

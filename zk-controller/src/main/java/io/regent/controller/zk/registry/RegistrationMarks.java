@@ -3,6 +3,7 @@ package io.regent.controller.zk.registry;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.RegistrationMarkZnode;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
  * Marks the registrations under {@code /brokers/ids} that the active controller may remove when it believes that a broker is dead.
@@ -38,10 +38,9 @@ public final class RegistrationMarks {
 
     /** The operation that creates a mark, for the transaction that registers the broker. */
     static Op mark(int brokerId, RegistrationMark mark) {
-        return Op.create(
+        return ZnodeAcls.create(
                 RegistrationMarkZnode.sequencePath(brokerId),
                 RegistrationMarkZnode.encode(mark),
-                Ids.OPEN_ACL_UNSAFE,
                 CreateMode.EPHEMERAL_SEQUENTIAL);
     }
 

@@ -6,6 +6,7 @@ import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
+import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +18,6 @@ import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,7 +99,7 @@ public final class SilenceReporter {
         existing.stream().filter(path -> !wanted.contains(path)).forEach(path -> ops.add(Op.delete(path, -1)));
         wanted.stream()
                 .filter(path -> !existing.contains(path))
-                .forEach(path -> ops.add(Op.create(path, NO_DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL)));
+                .forEach(path -> ops.add(ZnodeAcls.create(path, NO_DATA, CreateMode.EPHEMERAL)));
         if (ops.isEmpty()) {
             return;
         }

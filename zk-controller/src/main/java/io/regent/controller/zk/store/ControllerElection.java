@@ -7,6 +7,7 @@ import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
@@ -19,7 +20,6 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
-import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
  * Runs for controller as Apache Kafka 3.9 does: one multi creates {@code /controller} and raises {@code /controller_epoch} from the
@@ -206,10 +206,9 @@ final class ControllerElection {
     private void claim(ZkHandle handle, int epoch, int epochVersion, List<Op> removal) {
         int nextEpoch = epochAfter(epoch);
         List<Op> claim = new ArrayList<>(removal);
-        claim.add(Op.create(
+        claim.add(ZnodeAcls.create(
                 ControllerZnode.PATH,
                 ControllerZnode.encode(brokerId, session.thread().timeOfDayMs()),
-                Ids.OPEN_ACL_UNSAFE,
                 CreateMode.EPHEMERAL));
         claim.add(Op.setData(ControllerEpochZnode.PATH, ControllerEpochZnode.encode(nextEpoch), epochVersion));
         Calls.then(

@@ -4,6 +4,7 @@ import io.regent.controller.decision.Write;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.client.ZnodeAcls;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
  * Turns writes into the operations of multis. Looks up in ZooKeeper what a {@link Write.Ensure}, {@link Write.Put},
@@ -153,6 +153,6 @@ record WriteExpansion(ZkHandle handle, int maxInFlight) {
     }
 
     private static Op create(String path, byte[] data) {
-        return Op.create(path, data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        return ZnodeAcls.create(path, data, CreateMode.PERSISTENT);
     }
 }

@@ -309,7 +309,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     @Override
     public void reconnected(ZkHandle handle) {
-        // Watches end with the connection (see PlainClientConfig), so they must be set again and their znodes read
+        // Watches end with the connection (see ClientConfig), so they must be set again and their znodes read
         // again.
         if (started) {
             watches.watch(handle);

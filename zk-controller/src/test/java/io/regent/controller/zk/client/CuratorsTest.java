@@ -17,7 +17,8 @@ class CuratorsTest {
     @Test
     void aZnodeHasNoDataUnlessGivenAny() throws Exception {
         try (TestingServer server = new TestingServer(TestPorts.next());
-                CuratorFramework curator = Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS)) {
+                CuratorFramework curator =
+                        Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE)) {
             curator.create().forPath("/a");
             assertThat(curator.getData().forPath("/a")).isEmpty();
         }
@@ -26,19 +27,20 @@ class CuratorsTest {
     @Test
     void callsAndNewConnectionsFailOnceTheServerHasStopped() throws Exception {
         try (TestingServer server = new TestingServer(TestPorts.next());
-                CuratorFramework curator = Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS)) {
+                CuratorFramework curator =
+                        Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE)) {
             server.stop();
 
             assertThatThrownBy(() -> curator.getData().forPath("/"))
                     .isInstanceOf(KeeperException.ConnectionLossException.class);
-            assertThatThrownBy(() -> Curators.connect(server.getConnectString(), TIMEOUT_MS, 200))
+            assertThatThrownBy(() -> Curators.connect(server.getConnectString(), TIMEOUT_MS, 200, ZkSecurity.NONE))
                     .isInstanceOf(TimeoutException.class);
         }
     }
 
     @Test
     void aMalformedConnectStringIsReportedWithItsCause() {
-        assertThatThrownBy(() -> Curators.connect("127.0.0.1:port", TIMEOUT_MS, TIMEOUT_MS))
+        assertThatThrownBy(() -> Curators.connect("127.0.0.1:port", TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE))
                 .isInstanceOf(IOException.class)
                 .hasCauseInstanceOf(NumberFormatException.class);
     }

@@ -4,13 +4,13 @@ import java.util.List;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
- * Configuration of a ZooKeeper client that does not use TLS.
+ * Configuration of one ZooKeeper client.
  *
- * <p>It reads the same system properties as {@link ZKClientConfig}, except those for TLS. That class makes the JDK load all
- * trusted certificates just to look up their names, which takes longer than the rest of the client's start. With this
- * configuration, watches end with the connection. Created by one thread, then read by the client's threads.
+ * <p>TLS and the login come from {@link ZkSecurity} alone. {@link ZKClientConfig} would make the JDK load all trusted
+ * certificates just to look up the names of its properties for TLS, which takes longer than the rest of the client's start. With
+ * this configuration, watches end with the connection. Created by one thread, then read by the client's threads.
  */
-public final class PlainClientConfig extends ZKClientConfig {
+public final class ClientConfig extends ZKClientConfig {
 
     /**
      * The largest reply accepted. A request may not exceed the server's {@code jute.maxbuffer} (1 MB), but a reply that
@@ -23,14 +23,13 @@ public final class PlainClientConfig extends ZKClientConfig {
             JGSS_NATIVE,
             ZK_SASL_CLIENT_USERNAME,
             ZK_SASL_CLIENT_CANONICALIZE_HOSTNAME,
-            LOGIN_CONTEXT_NAME_KEY,
-            ENABLE_CLIENT_SASL_KEY,
             ZOOKEEPER_SERVER_REALM);
 
-    public PlainClientConfig() {
+    public ClientConfig(ZkSecurity security) {
         setProperty(JUTE_MAXBUFFER, Integer.toString(MAX_REPLY_BYTES));
         // The client would restore watches with a request that makes a server older than 3.6 close the connection.
         setProperty(DISABLE_AUTO_WATCH_RESET, Boolean.toString(true));
+        security.clientProperties().forEach(this::setProperty);
     }
 
     /** Called by the superclass's constructor. */

@@ -1,0 +1,84 @@
+package io.regent.controller.zk.client;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.zookeeper.client.ZKClientConfig;
+
+/** Translates Kafka's {@code zookeeper.ssl.*} keys into the properties of ZooKeeper's client. Any thread. */
+final class ZkTls {
+
+    static final String ENABLE = "zookeeper.ssl.client.enable";
+    static final String KEY_STORE = "zookeeper.ssl.keystore";
+    static final String IDENTIFICATION = "zookeeper.ssl.endpoint.identification.algorithm";
+
+    static final String KEY_STORE_PROPERTY = "zookeeper.ssl.keyStore.location";
+    static final String VERIFY_HOST_PROPERTY = "zookeeper.ssl.hostnameVerification";
+    static final String PROTOCOL_PROPERTY = "zookeeper.ssl.protocol";
+    static final String PROTOCOLS_PROPERTY = "zookeeper.ssl.enabledProtocols";
+    static final String CIPHERS_PROPERTY = "zookeeper.ssl.ciphersuites";
+
+    private static final String TRUST_STORE = "zookeeper.ssl.truststore";
+    private static final String NETTY_SOCKET = "org.apache.zookeeper.ClientCnxnSocketNetty";
+
+    /** Kafka's keys, each with the property of ZooKeeper that takes the same values. */
+    private static final Map<String, String> PROPERTIES = Map.ofEntries(
+            Map.entry(KEY_STORE + ".location", KEY_STORE_PROPERTY),
+            Map.entry(KEY_STORE + ".password", "zookeeper.ssl.keyStore.password"),
+            Map.entry(KEY_STORE + ".type", "zookeeper.ssl.keyStore.type"),
+            Map.entry(TRUST_STORE + ".location", "zookeeper.ssl.trustStore.location"),
+            Map.entry(TRUST_STORE + ".password", "zookeeper.ssl.trustStore.password"),
+            Map.entry(TRUST_STORE + ".type", "zookeeper.ssl.trustStore.type"),
+            Map.entry("zookeeper.ssl.protocol", PROTOCOL_PROPERTY),
+            Map.entry("zookeeper.ssl.enabled.protocols", PROTOCOLS_PROPERTY),
+            Map.entry("zookeeper.ssl.cipher.suites", CIPHERS_PROPERTY),
+            Map.entry("zookeeper.ssl.crl.enable", "zookeeper.ssl.crl"),
+            Map.entry("zookeeper.ssl.ocsp.enable", "zookeeper.ssl.ocsp"),
+            Map.entry(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET));
+
+    private ZkTls() {}
+
+    /**
+     * The properties; none without TLS. A key that is not set is taken from ZooKeeper's system property, as in Kafka.
+     *
+     * @throws ConfigException if a value or a store cannot be used
+     */
+    static Map<String, String> properties(Map<String, String> keys) {
+        if (!ZkSecurity.isTrue(keys, ENABLE, Boolean.getBoolean(ZKClientConfig.SECURE_CLIENT))) {
+            return Map.of();
+        }
+        Map<String, String> properties = new HashMap<>();
+        PROPERTIES.forEach((key, property) -> {
+            String value = keys.getOrDefault(key, System.getProperty(property, ""));
+            if (!value.isEmpty()) {
+                properties.put(property, value);
+            }
+        });
+        for (String list : List.of(PROTOCOLS_PROPERTY, CIPHERS_PROPERTY)) {
+            properties.computeIfPresent(list, (same, value) -> value.replaceAll("\\s", ""));
+        }
+        properties.put(ZKClientConfig.SECURE_CLIENT, "true");
+        properties.put(VERIFY_HOST_PROPERTY, Boolean.toString(verifiesHost(keys)));
+        String socket = properties.putIfAbsent(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, NETTY_SOCKET);
+        if (socket != null && !NETTY_SOCKET.endsWith(socket)) {
+            throw new ConfigException(
+                    ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET + "=" + socket + ": TLS needs " + NETTY_SOCKET);
+        }
+        new ZkStoreFile(KEY_STORE, key -> properties.get(PROPERTIES.getOrDefault(key, key))).checkKeys(Instant.now());
+        new ZkStoreFile(TRUST_STORE, key -> properties.get(PROPERTIES.getOrDefault(key, key))).checkCertificates();
+        return properties;
+    }
+
+    private static boolean verifiesHost(Map<String, String> keys) {
+        String algorithm = keys.get(IDENTIFICATION);
+        if (algorithm == null) {
+            return Boolean.parseBoolean(System.getProperty(VERIFY_HOST_PROPERTY, "true"));
+        }
+        if (!algorithm.isEmpty() && !algorithm.equalsIgnoreCase("HTTPS")) {
+            throw new ConfigException(IDENTIFICATION + "=" + algorithm + ": it must be HTTPS, or empty");
+        }
+        return !algorithm.isEmpty();
+    }
+}

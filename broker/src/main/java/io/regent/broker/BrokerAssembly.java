@@ -17,6 +17,7 @@ import io.regent.broker.cluster.LogDirFailureHandler;
 import io.regent.broker.cluster.NodeRegistration;
 import io.regent.broker.cluster.RemoteCluster;
 import io.regent.broker.cluster.RunningReassignments;
+import io.regent.broker.cluster.SharedStores;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.cluster.TopicConfigFeed;
 import io.regent.broker.cluster.ZkConfigStore;
@@ -46,6 +47,8 @@ import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.AlterPartitionSender;
 import io.regent.broker.replica.control.ControllerEpochGuard;
 import io.regent.broker.replica.control.ReplicaManager;
+import io.regent.broker.security.acl.Authorizers;
+import io.regent.broker.security.token.DelegationTokens;
 import io.regent.broker.time.MonotonicTime;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.broker.txn.TransactionCoordinator;
@@ -66,9 +69,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.replica.ReplicaSelector;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
 import org.apache.kafka.common.utils.AppInfoParser;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerState;
+import org.apache.kafka.security.CredentialProvider;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.config.QuotaConfigs;
 import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
@@ -116,6 +123,10 @@ final class BrokerAssembly {
     private final MetadataCache metadata;
     private final StoppableClock clock = new StoppableClock();
 
+    /** What SCRAM logins are checked against. It has all mechanisms, since a listener may be added at run time. */
+    private final CredentialProvider credentials = new CredentialProvider(
+            ScramMechanism.mechanismNames(), new DelegationTokenCache(ScramMechanism.mechanismNames()));
+
     /** If the wall clock were set back, the windows of rates would not end, and clients within their quotas would be throttled. */
     private final Time sensorClock = new MonotonicTime(Time.SYSTEM);
 
@@ -144,6 +155,8 @@ final class BrokerAssembly {
         LocalControllerNode controller = createController(self);
         Configuration configuration = followConfig(self, initial, server, storage);
         followQuotas(self, configuration, server, sensors);
+        Optional<Authorizer> authorizer = startAuthorizer(self, configuration, server, storage);
+        Optional<DelegationTokens> tokens = startTokens(storage);
         ControllerChannel channel = openChannel("to-controller", self, controller);
 
         // The admin endpoint already serves while the logs are recovered, before there are coordinators.
@@ -163,7 +176,9 @@ final class BrokerAssembly {
                         coordinators.groups(),
                         coordinators.transactions(),
                         metadata,
-                        new UnannouncedTopics(metadata, initial.topics())),
+                        new UnannouncedTopics(metadata, initial.topics()),
+                        authorizer,
+                        tokens),
                 controller,
                 remote,
                 new LogbackLoggers(),
@@ -269,8 +284,31 @@ final class BrokerAssembly {
                     new CallbackMetadata(plugin, self.cluster().clusterId(), config.interBrokerListenerName()));
         });
         ClientQuotas quotas = new ClientQuotas(sensors, sensorClock, config, callback);
-        configuration.feeds().clientQuotas(quotas);
+        configuration.feeds().clients(quotas, credentials);
         server.limitTraffic(quotas);
+    }
+
+    /** Returns when the ACLs are loaded. It comes before the logs, so that a wrong setting shows before a long recovery. */
+    private Optional<Authorizer> startAuthorizer(
+            Member self, Configuration configuration, RequestServer server, Storage storage) {
+        Optional<Authorizer> authorizer = Authorizers.start(
+                configuration.dynamic(),
+                Authorizers.Server.of(
+                        self.cluster().clusterId(), self.registration(), config.interBrokerListenerName()),
+                () -> SharedStores.ofAcls(config),
+                storage.scheduler());
+        authorizer.ifPresent(started -> server.authorizeWith(parts.keep("authorizer", started)));
+        return authorizer;
+    }
+
+    private Optional<DelegationTokens> startTokens(Storage storage) {
+        return DelegationTokens.start(
+                        config,
+                        () -> SharedStores.ofTokens(config),
+                        credentials.tokenCache,
+                        storage.scheduler(),
+                        Time.SYSTEM)
+                .map(started -> parts.keep("delegation tokens", started));
     }
 
     private ControllerChannel openChannel(String name, Member self, LocalControllerNode controller) {

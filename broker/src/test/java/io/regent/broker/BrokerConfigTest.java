@@ -324,7 +324,7 @@ class BrokerConfigTest {
                 "default.replication.factor | 0              | default.replication.factor=0 | at least 1",
                 "inter.broker.protocol.version | 2.8-IV1     | inter.broker.protocol.version=2.8-IV1 | 3.0-IV0",
                 "inter.broker.protocol.version | nine        | inter.broker.protocol.version | nine",
-                "authorizer.class.name     | a.B             | authorizer.class.name=a.B | not supported",
+                "authorizer.class.name     | a.B             | authorizer.class.name=a.B | no such class",
                 "create.topic.policy.class.name | java.lang.String | create.topic.policy | implement CreateTopicPolicy",
                 "replica.selector.class    | a.B             | replica.selector.class=a.B | no such class",
                 "replica.selector.class    | java.lang.String | replica.selector.class=java.lang.String | not"

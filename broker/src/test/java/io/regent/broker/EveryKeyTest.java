@@ -37,8 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class EveryKeyTest {
     private static final Map<String, String> REFUSED = Map.of(
-            "authorizer.class.name",
-            "a.B",
             "control.plane.listener.name",
             "PLAINTEXT",
             "process.roles",
@@ -93,6 +91,8 @@ class EveryKeyTest {
                 .with(Map.of(
                         "group.initial.rebalance.delay.ms",
                         "0",
+                        "delegation.token.secret.key",
+                        "a secret",
                         "group.coordinator.threads",
                         "1",
                         "controlled.shutdown.retry.backoff.ms",

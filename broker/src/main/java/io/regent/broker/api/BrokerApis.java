@@ -33,6 +33,8 @@ import io.regent.broker.api.records.ProduceHandler;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Rule;
+import io.regent.broker.api.security.AclsHandler;
+import io.regent.broker.api.security.DelegationTokensHandler;
 import io.regent.broker.api.topic.AutoCreatedTopics;
 import io.regent.broker.api.topic.AutoTopicCreation;
 import io.regent.broker.api.topic.CreatePartitionsHandler;
@@ -58,8 +60,10 @@ import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.plugin.Policies;
 import io.regent.broker.replica.control.ReplicaManager;
+import io.regent.broker.security.token.DelegationTokens;
 import io.regent.broker.txn.TransactionCoordinator;
 import io.regent.broker.txn.TransactionRequests;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -68,6 +72,7 @@ import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 
@@ -80,14 +85,16 @@ public final class BrokerApis implements AutoCloseable {
     /** The ids of this broker and its cluster. */
     public record Identity(int brokerId, String clusterId) {}
 
-    /** The parts of this broker that serve requests: logs, replicas, coordinators and metadata. */
+    /** The parts of this broker that serve requests: logs, replicas, coordinators, metadata, ACLs and tokens. */
     public record Components(
             LogManager logs,
             ReplicaManager replicas,
             LocalGroupCoordinator groups,
             TransactionCoordinator transactions,
             MetadataCache metadata,
-            UnannouncedTopics unannounced) {}
+            UnannouncedTopics unannounced,
+            Optional<Authorizer> authorizer,
+            Optional<DelegationTokens> tokens) {}
 
     /** Access to the active controller and to ZooKeeper. */
     public interface Remote {
@@ -254,6 +261,8 @@ public final class BrokerApis implements AutoCloseable {
                         ApiKeys.UPDATE_FEATURES,
                         Rule.onCluster(AclOperation.ALTER),
                         new UpdateFeaturesHandler(controller));
+        new AclsHandler(components.authorizer()).register(router);
+        new DelegationTokensHandler(components.tokens()).register(router);
         DisabledApis.register(router);
     }
 

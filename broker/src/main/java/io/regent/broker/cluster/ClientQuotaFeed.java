@@ -6,7 +6,6 @@ import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -20,11 +19,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the configured quotas of users, client ids or addresses to {@link ClientQuotas}.
  *
- * @param type one of {@link #TYPES}
+ * @param type users, clients or addresses
  */
 record ClientQuotaFeed(EntityType type, ClientQuotas quotas) implements EntityConfigCache.Listener {
-    static final List<EntityType> TYPES = List.of(EntityType.USERS, EntityType.CLIENTS, EntityType.IPS);
-
     private static final Logger LOG = LoggerFactory.getLogger(ClientQuotaFeed.class);
 
     @Override

@@ -28,12 +28,7 @@ public record ClusterConnection(
      *     controller-only node to join, or if the cluster is led by a KRaft controller
      */
     public static ClusterConnection open(BrokerConfig config) {
-        ZkSettings settings = new ZkSettings(
-                config.zookeeperConnect(),
-                config.zookeeperSessionTimeoutMs(),
-                config.zookeeperConnectionTimeoutMs(),
-                config.getInt(ZkConfigs.ZK_MAX_IN_FLIGHT_REQUESTS_CONFIG),
-                ZkSecurity.of(config.given()));
+        ZkSettings settings = settings(config);
         if (!config.hasBrokerRole()) {
             // A controller-only node needs existing brokers. With a mistyped path it would wait for them forever.
             ClusterSearch.require(settings);
@@ -55,6 +50,15 @@ public record ClusterConnection(
             connection.close();
             throw StartupException.of(e);
         }
+    }
+
+    static ZkSettings settings(BrokerConfig config) {
+        return new ZkSettings(
+                config.zookeeperConnect(),
+                config.zookeeperSessionTimeoutMs(),
+                config.zookeeperConnectionTimeoutMs(),
+                config.getInt(ZkConfigs.ZK_MAX_IN_FLIGHT_REQUESTS_CONFIG),
+                ZkSecurity.of(config.given()));
     }
 
     /** Why a node cannot take part in a cluster whose {@code /controller} is a KRaft controller. */

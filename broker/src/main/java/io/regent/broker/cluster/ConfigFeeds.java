@@ -11,10 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.server.util.Scheduler;
 
 /**
- * Keeps the parts of a broker up to date with the configuration in ZooKeeper: broker settings, topics and quotas.
+ * Keeps the parts of a broker up to date with the configuration in ZooKeeper: broker settings, topics, quotas and credentials.
  *
  * <p>Set up by the thread that starts the broker. After {@link #start} it reacts to changes on its own.
  */
@@ -46,8 +47,13 @@ public final class ConfigFeeds {
         feeds.add(feed);
     }
 
-    public void clientQuotas(ClientQuotas quotas) {
-        for (EntityType type : ClientQuotaFeed.TYPES) {
+    /** Applies quotas and SCRAM credentials. What is set for users is in force when this returns. */
+    public void clients(ClientQuotas quotas, CredentialProvider credentials) {
+        EntityConfigCache users = new EntityConfigCache(
+                EntityType.USERS, reader, new UserFeed(new ClientQuotaFeed(EntityType.USERS, quotas), credentials));
+        users.apply(initial.userConfigs());
+        feeds.add(users);
+        for (EntityType type : List.of(EntityType.CLIENTS, EntityType.IPS)) {
             EntityConfigCache feed = new EntityConfigCache(type, reader, new ClientQuotaFeed(type, quotas));
             feed.readAllLater();
             feeds.add(feed);

@@ -59,6 +59,12 @@ final class EntityConfigCache {
         read.forEach(this::update);
     }
 
+    /** Adds configurations that were read elsewhere, and passes them to the listener on this thread. */
+    void apply(Map<String, VersionedConfig> read) {
+        add(read);
+        read.forEach(this::notifyListener);
+    }
+
     /** The latest overrides; empty if there has never been a znode. */
     Optional<Map<String, String>> lastKnown(String name) {
         return Optional.ofNullable(known.get(name)).map(VersionedConfig::overrides);

@@ -18,6 +18,7 @@ import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
  * @param topics the names of all topics; empty on a controller-only node
  * @param topicConfigs the overrides of each topic
  * @param brokerConfigs dynamic configuration by broker id, and that for all brokers
+ * @param userConfigs the credentials and quotas of users, by sanitized name
  * @param groupPartitions how many partitions {@code __consumer_offsets} has, or will have
  * @param transactionPartitions the same for {@code __transaction_state}
  */
@@ -25,6 +26,7 @@ public record InitialState(
         List<String> topics,
         Map<String, VersionedConfig> topicConfigs,
         Map<String, VersionedConfig> brokerConfigs,
+        Map<String, VersionedConfig> userConfigs,
         int groupPartitions,
         int transactionPartitions) {
 
@@ -34,6 +36,8 @@ public record InitialState(
         VersionedConfigReader configs = new VersionedConfigReader(cluster.session(), cluster.clusterId());
         CompletableFuture<Map<String, VersionedConfig>> brokerConfigs =
                 configs.names(EntityType.BROKERS).thenCompose(names -> configs.read(EntityType.BROKERS, names));
+        CompletableFuture<Map<String, VersionedConfig>> userConfigs =
+                configs.names(EntityType.USERS).thenCompose(names -> configs.read(EntityType.USERS, names));
         CompletableFuture<List<String>> topics =
                 config.hasBrokerRole() ? znodes.topics() : CompletableFuture.completedFuture(List.of());
         CompletableFuture<Map<String, VersionedConfig>> topicConfigs =
@@ -46,9 +50,14 @@ public record InitialState(
                 znodes,
                 Topic.TRANSACTION_STATE_TOPIC_NAME,
                 config.getInt(TransactionLogConfigs.TRANSACTIONS_TOPIC_PARTITIONS_CONFIG));
-        return CompletableFuture.allOf(topicConfigs, brokerConfigs, groups, transactions)
+        return CompletableFuture.allOf(topicConfigs, brokerConfigs, userConfigs, groups, transactions)
                 .thenApply(done -> new InitialState(
-                        topics.join(), topicConfigs.join(), brokerConfigs.join(), groups.join(), transactions.join()));
+                        topics.join(),
+                        topicConfigs.join(),
+                        brokerConfigs.join(),
+                        userConfigs.join(),
+                        groups.join(),
+                        transactions.join()));
     }
 
     private static CompletableFuture<Integer> partitionCount(ClusterZnodes znodes, String topic, int configured) {

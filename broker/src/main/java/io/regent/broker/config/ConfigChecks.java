@@ -28,7 +28,7 @@ public final class ConfigChecks {
             RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP, "tiered storage is not supported");
 
     private static final List<String> PLUGINS_WITHOUT_EFFECT_HERE =
-            List.of(ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG, SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG);
+            List.of(SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG);
 
     private static final MetadataVersion OLDEST_PEER = MetadataVersion.IBP_3_0_IV0;
     private static final MetadataVersion NEWEST_PEER = MetadataVersion.IBP_3_9_IV0;
@@ -46,6 +46,7 @@ public final class ConfigChecks {
         checkReplication(config, problems);
         checkConnections(config, problems);
         problems.addAll(PluginClasses.problems(config));
+        AuthorizerKeys.problem(config).ifPresent(problems::add);
         return problems;
     }
 

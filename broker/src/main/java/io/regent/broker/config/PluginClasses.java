@@ -110,6 +110,7 @@ public final class PluginClasses {
                         .isPresent())
                 .map(entry -> entry.getValue().toString().trim());
         return isOfBuiltIn(key)
+                || AuthorizerKeys.isPlugin(config)
                 || Stream.concat(ofBroker, ofListeners)
                         .anyMatch(name -> KAFKAS_OWN.stream().noneMatch(name::startsWith));
     }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * Creates the chroot of a connect string over a short session of its own, since a session inside the chroot cannot. A class
  * of its own, so that a node loads Curator only if the chroot is missing.
  */
-final class Chroot {
+public final class Chroot {
 
     private static final Logger LOG = LoggerFactory.getLogger(Chroot.class);
 
@@ -21,7 +21,7 @@ final class Chroot {
      *
      * @throws ZkUnreachableException when ZooKeeper does not respond in time
      */
-    static void create(ZkSettings settings) throws InterruptedException {
+    public static void create(ZkSettings settings) throws InterruptedException {
         try (CuratorFramework curator = Curators.connect(
                 settings.servers(), settings.sessionTimeoutMs(), settings.connectionTimeoutMs(), settings.security())) {
             curator.create().creatingParentsIfNeeded().forPath(settings.chroot(), null);

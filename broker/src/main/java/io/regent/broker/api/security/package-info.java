@@ -1,0 +1,2 @@
+/** Requests for ACLs and delegation tokens. */
+package io.regent.broker.api.security;

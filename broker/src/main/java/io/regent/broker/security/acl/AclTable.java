@@ -1,0 +1,179 @@
+package io.regent.broker.security.acl;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.SecurityUtils;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
+import org.apache.kafka.security.authorizer.AclEntry;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+
+/**
+ * The ACLs in force on this broker, and the decisions by them, which are those of Kafka's {@link StandardAuthorizer}.
+ *
+ * <p>One thread changes it, at a cost in proportion to the change; any thread reads it without a lock.
+ */
+final class AclTable {
+    static final String SUPER_USERS = StandardAuthorizer.SUPER_USERS_CONFIG;
+    static final String ALLOW_EVERYONE = StandardAuthorizer.ALLOW_EVERYONE_IF_NO_ACL_IS_FOUND_CONFIG;
+
+    private final StandardAuthorizer decisions = new StandardAuthorizer();
+    private final Set<KafkaPrincipal> superUsers;
+    private final boolean allowsEveryone;
+    private final Map<ResourcePattern, Set<AccessControlEntry>> byResource = new ConcurrentHashMap<>();
+
+    /** The ids are those by which {@link #decisions} knows the ACLs. */
+    private final Map<String, Map<AclBinding, Uuid>> byPrincipal = new ConcurrentHashMap<>();
+
+    private long lastId;
+
+    /** @throws ConfigException if one of the two keys has an invalid value */
+    AclTable(Map<String, ?> config) {
+        Object everyone = config.get(ALLOW_EVERYONE);
+        allowsEveryone =
+                everyone != null && (Boolean) ConfigDef.parseType(ALLOW_EVERYONE, everyone, ConfigDef.Type.BOOLEAN);
+        String users = Objects.toString(config.get(SUPER_USERS), "");
+        try {
+            superUsers = Splitter.on(';')
+                    .trimResults()
+                    .omitEmptyStrings()
+                    .splitToStream(users)
+                    .map(SecurityUtils::parseKafkaPrincipal)
+                    .collect(Collectors.toSet());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(SUPER_USERS, users, e.getMessage());
+        }
+        decisions.configure(config);
+    }
+
+    /** Until this call, a decision for anybody but a super user throws. */
+    void loaded() {
+        decisions.completeInitialLoad();
+    }
+
+    Set<ResourcePattern> resources() {
+        return Collections.unmodifiableSet(byResource.keySet());
+    }
+
+    Set<AccessControlEntry> entries(ResourcePattern resource) {
+        return byResource.getOrDefault(resource, Set.of());
+    }
+
+    /** Replaces the entries of these resources. */
+    void set(Map<ResourcePattern, Set<AccessControlEntry>> changed) {
+        List<AclBinding> added = new ArrayList<>();
+        List<AclBinding> removed = new ArrayList<>();
+        changed.forEach((resource, after) -> {
+            Set<AccessControlEntry> before = entries(resource);
+            Sets.difference(after, before).forEach(entry -> added.add(new AclBinding(resource, entry)));
+            Sets.difference(before, after).forEach(entry -> removed.add(new AclBinding(resource, entry)));
+            byResource.compute(resource, (same, old) -> after.isEmpty() ? null : Set.copyOf(after));
+        });
+        // Readers see each step. In this order none allows what is denied both before and after the change.
+        added.stream().filter(acl -> !allows(acl)).forEach(this::add);
+        added.stream().filter(AclTable::allows).forEach(this::add);
+        removed.stream().filter(AclTable::allows).forEach(this::remove);
+        removed.stream().filter(acl -> !allows(acl)).forEach(this::remove);
+        // addAcl and removeAcl write a plain field. This call publishes it by a volatile write, without loadSnapshot's
+        // copy of all ACLs.
+        decisions.setAclMutator(null);
+    }
+
+    private static boolean allows(AclBinding acl) {
+        return acl.entry().permissionType() == AclPermissionType.ALLOW;
+    }
+
+    private void add(AclBinding acl) {
+        Uuid id = new Uuid(0, ++lastId);
+        decisions.addAcl(id, StandardAcl.fromAclBinding(acl));
+        byPrincipal
+                .computeIfAbsent(acl.entry().principal(), principal -> new ConcurrentHashMap<>())
+                .put(acl, id);
+    }
+
+    private void remove(AclBinding acl) {
+        Map<AclBinding, Uuid> ids = byPrincipal.get(acl.entry().principal());
+        decisions.removeAcl(ids.remove(acl));
+        if (ids.isEmpty()) {
+            byPrincipal.remove(acl.entry().principal());
+        }
+    }
+
+    int size() {
+        return decisions.aclCount();
+    }
+
+    List<AuthorizationResult> authorize(AuthorizableRequestContext context, List<Action> actions) {
+        // AuditedAuthorizer logs the decisions. StandardAuthorizer would log them again, unescaped and at any rate.
+        return decisions.authorize(
+                context,
+                actions.stream()
+                        .map(action -> new Action(
+                                action.operation(),
+                                action.resourcePattern(),
+                                action.resourceReferenceCount(),
+                                false,
+                                false))
+                        .toList());
+    }
+
+    /**
+     * Whether the operation is allowed on some resource of the type. StandardAuthorizer would scan all ACLs, and differs from
+     * AclAuthorizer where everyone is allowed by default.
+     */
+    boolean allowsOnAny(AuthorizableRequestContext context, AclOperation operation, ResourceType type) {
+        KafkaPrincipal principal = new KafkaPrincipal(
+                context.principal().getPrincipalType(), context.principal().getName());
+        if (superUsers.contains(principal)) {
+            return true;
+        }
+        String host = context.clientAddress().getHostAddress();
+        Map<Boolean, Set<ResourcePattern>> byAllowed = Stream.of(
+                        principal.toString(), AclEntry.WILDCARD_PRINCIPAL_STRING)
+                .flatMap(name -> byPrincipal.getOrDefault(name, Map.of()).keySet().stream())
+                .filter(acl -> acl.pattern().resourceType() == type)
+                .filter(acl ->
+                        acl.entry().operation() == operation || acl.entry().operation() == AclOperation.ALL)
+                .filter(acl ->
+                        acl.entry().host().equals(host) || acl.entry().host().equals(AclEntry.WILDCARD_HOST))
+                .collect(Collectors.partitioningBy(
+                        AclTable::allows, Collectors.mapping(AclBinding::pattern, Collectors.toSet())));
+        Set<ResourcePattern> denied = byAllowed.get(false);
+        ResourcePattern all = new ResourcePattern(type, ResourcePattern.WILDCARD_RESOURCE, PatternType.LITERAL);
+        return !denied.contains(all)
+                && (allowsEveryone
+                        || byAllowed.get(true).stream()
+                                .anyMatch(allowed -> allowed.equals(all) || !isCovered(allowed, denied)));
+    }
+
+    private static boolean isCovered(ResourcePattern allowed, Set<ResourcePattern> denied) {
+        return denied.contains(allowed)
+                || IntStream.rangeClosed(1, allowed.name().length())
+                        .mapToObj(length -> new ResourcePattern(
+                                allowed.resourceType(), allowed.name().substring(0, length), PatternType.PREFIXED))
+                        .anyMatch(denied::contains);
+    }
+}

@@ -245,8 +245,8 @@ final class BrokerAssembly {
     }
 
     private LocalControllerNode createController(Member self) {
-        LocalControllerNode controller =
-                LocalControllerNode.create(config, self.cluster(), self.registrar(), metadata, self.registration());
+        LocalControllerNode controller = LocalControllerNode.create(
+                config, self.cluster(), self.registrar(), metadata, self.registration(), self.outgoing());
         parts.push("controller", controller);
         // A node that stayed would give clients old metadata, and write configurations that KRaft does not see.
         var unused = controller.replacedByKRaft().thenAccept(fail);

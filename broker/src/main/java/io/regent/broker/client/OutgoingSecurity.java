@@ -1,8 +1,14 @@
 package io.regent.broker.client;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.security.sasl.ListenerValues;
+import io.regent.broker.security.sasl.SaslClients;
+import io.regent.broker.security.tls.TlsContext;
+import io.regent.controller.transport.ConnectionSecurity;
 import java.nio.channels.SelectionKey;
 import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.memory.MemoryPool;
@@ -21,22 +27,34 @@ import org.apache.kafka.common.utils.Time;
  * How this node connects to brokers: the inter-broker listener, its security protocol, and the stores and the login for it. A node has
  * one, which all its connections share. Any thread.
  */
-public final class OutgoingSecurity implements AutoCloseable {
+public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable {
     private final ListenerName listener;
     private final SecurityProtocol protocol;
     /** Guarded by this, since Kafka's builders replace their stores without synchronization. */
     private final ChannelBuilder channels;
 
-    private OutgoingSecurity(ListenerName listener, SecurityProtocol protocol, ChannelBuilder channels) {
+    /** These two are for the connections of the controller and the failure detector, which Netty makes. */
+    private final Optional<SaslClients> logins;
+
+    private volatile Optional<TlsContext> tls;
+
+    private OutgoingSecurity(
+            ListenerName listener,
+            SecurityProtocol protocol,
+            ChannelBuilder channels,
+            Optional<TlsContext> tls,
+            Optional<SaslClients> logins) {
         this.listener = listener;
         this.protocol = protocol;
         this.channels = channels;
+        this.tls = tls;
+        this.logins = logins;
     }
 
     public static OutgoingSecurity plaintext(ListenerName listener) {
         ChannelBuilder channels = new PlaintextChannelBuilder(listener);
         channels.configure(Map.of());
-        return new OutgoingSecurity(listener, SecurityProtocol.PLAINTEXT, channels);
+        return new OutgoingSecurity(listener, SecurityProtocol.PLAINTEXT, channels, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -50,24 +68,36 @@ public final class OutgoingSecurity implements AutoCloseable {
         if (protocol == SecurityProtocol.PLAINTEXT) {
             return plaintext(listener);
         }
+        String mechanism = config.getString(BrokerSecurityConfigs.SASL_MECHANISM_INTER_BROKER_PROTOCOL_CONFIG);
+        // These come first, since their errors name the key and contain no secret.
+        Optional<TlsContext> tls = protocol == SecurityProtocol.SASL_PLAINTEXT
+                ? Optional.empty()
+                : Optional.of(TlsContext.client(ListenerValues.of(config, listener)));
+        Optional<SaslClients> logins = protocol == SecurityProtocol.SSL
+                ? Optional.empty()
+                : Optional.of(new SaslClients(config, listener, mechanism));
         ChannelBuilder channels = ChannelBuilders.clientChannelBuilder(
-                protocol,
-                JaasContext.Type.SERVER,
-                config,
-                listener,
-                config.getString(BrokerSecurityConfigs.SASL_MECHANISM_INTER_BROKER_PROTOCOL_CONFIG),
-                Time.SYSTEM,
-                true,
-                new LogContext());
-        return new OutgoingSecurity(listener, protocol, channels);
+                protocol, JaasContext.Type.SERVER, config, listener, mechanism, Time.SYSTEM, true, new LogContext());
+        return new OutgoingSecurity(listener, protocol, channels, tls, logins);
     }
 
     public ListenerName listener() {
         return listener;
     }
 
+    @Override
     public SecurityProtocol protocol() {
         return protocol;
+    }
+
+    @Override
+    public Optional<SSLEngine> newEngine(String host, int port) {
+        return tls.map(context -> context.newEngine(host, port));
+    }
+
+    @Override
+    public Optional<Login> newLogin(String host, int port) {
+        return logins.map(clients -> new SaslLogin(() -> clients.open(host, port)));
     }
 
     /**
@@ -77,8 +107,12 @@ public final class OutgoingSecurity implements AutoCloseable {
      * @throws org.apache.kafka.common.KafkaException if the new stores cannot be used; the old ones then stay
      */
     public synchronized void renewStores(BrokerConfig current) {
-        if (channels instanceof Reconfigurable stores) {
-            stores.reconfigure(current.valuesWithPrefixOverride(listener.configPrefix()));
+        if (tls.isPresent() && channels instanceof Reconfigurable stores) {
+            Map<String, Object> values = ListenerValues.of(current, listener);
+            stores.reconfigure(values);
+            TlsContext old = tls.get();
+            tls = Optional.of(TlsContext.client(values));
+            old.close();
         }
     }
 
@@ -106,5 +140,7 @@ public final class OutgoingSecurity implements AutoCloseable {
     @Override
     public synchronized void close() {
         channels.close();
+        tls.ifPresent(TlsContext::close);
+        logins.ifPresent(SaslClients::close);
     }
 }

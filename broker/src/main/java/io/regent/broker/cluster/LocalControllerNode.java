@@ -19,7 +19,9 @@ import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NodeSettings;
 import io.regent.controller.port.PeerWatch;
+import io.regent.controller.transport.ConnectionSecurity;
 import io.regent.controller.transport.Connector;
+import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
@@ -83,7 +85,8 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
             ClusterConnection cluster,
             NodeRegistration nodeRegistration,
             MetadataCache metadata,
-            BrokerRegistration registration) {
+            BrokerRegistration registration,
+            ConnectionSecurity security) {
         ListenerName interBroker = config.interBrokerListenerName();
         Node self = node(registration, interBroker);
         ControllerSettings controllerSettings = new ControllerSettings(
@@ -110,7 +113,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
         ZkStore store = new ZkStore(cluster.session(), self.id(), nodeRegistration::isRegistered);
         store.prepare();
-        Connector connector = new Connector(link.listenerName());
+        Connector connector = new Connector(link.listenerName(), HostResolver.SYSTEM, security);
         BrokerChannels channels = new BrokerChannels(link, connector);
         Optional<SocketPeerWatch> peers = peerWatch(config, self, connector);
         ControllerNode node = new ControllerNode(

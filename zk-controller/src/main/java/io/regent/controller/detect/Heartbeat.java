@@ -6,11 +6,15 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.regent.controller.port.PeerWatch.ConnectionState;
 import io.regent.controller.transport.Connector;
+import io.regent.controller.transport.Handshake;
 import io.regent.metadata.Endpoint;
 
 /**
  * Sends heartbeats to the process behind one registration of a peer, to detect that it hangs or is silent. They use one of the open
  * connections and, if that gets no response, a second one made for the purpose. At most one is in flight on each.
+ *
+ * <p>On a secured listener a heartbeat waits for the {@link Handshake}. A peer that hangs during it is silent like any other, but one
+ * that rejects this node has responded.
  *
  * <p>Confined to its event loop.
  */
@@ -31,6 +35,7 @@ final class Heartbeat {
     private static final int SECOND_TRIES_PER_TIMEOUT = 4;
 
     private final EventLoop loop;
+    private final int brokerId;
     private final Endpoint endpoint;
     private final HeartbeatTimeouts timeouts;
     private final Connector connector;
@@ -44,13 +49,23 @@ final class Heartbeat {
     /** Whether the peer's host has accepted a connection during this silence. It stays set when the host's backlog fills up. */
     private boolean accepts;
 
+    /** Whether the peer has rejected the last connection, so that no response is due until the next attempt. */
+    private boolean backsOff;
+
     private Channel watched;
     private Channel second;
     private long secondTriedMs;
 
-    Heartbeat(EventLoop loop, Endpoint endpoint, HeartbeatTimeouts timeouts, Connector connector, Listener listener) {
+    Heartbeat(
+            EventLoop loop,
+            int brokerId,
+            Endpoint endpoint,
+            HeartbeatTimeouts timeouts,
+            Connector connector,
+            Listener listener) {
         this.connector = connector;
         this.loop = loop;
+        this.brokerId = brokerId;
         this.endpoint = endpoint;
         this.timeouts = timeouts;
         this.listener = listener;
@@ -62,17 +77,32 @@ final class Heartbeat {
             return;
         }
         watched = made;
+        backsOff = false;
         HeartbeatFrame.onResponse(made.pipeline(), () -> responded(made));
         if (presumedDead || silent || state.waitingMs().isPresent()) {
             state = state.waiting(SocketPeerWatch.nowMs());
             sendRequest(made);
         }
-        made.closeFuture().addListener(gone -> {
-            if (watched == made) {
-                watched = null;
+        Handshake.whenClosed(made, rejected -> {
+            if (watched != made) {
+                return;
+            }
+            if (rejected) {
+                responded(made);
+                backsOff = true;
+            } else {
                 state = state.waiting(SocketPeerWatch.nowMs());
             }
+            watched = null;
         });
+    }
+
+    /** An attempt to make the first connection failed. */
+    void connectFailed() {
+        if (backsOff) {
+            backsOff = false;
+            state = state.waiting(SocketPeerWatch.nowMs());
+        }
     }
 
     /** The process was found dead by its sockets. It counts as alive when it responds on the next connection. */
@@ -93,6 +123,11 @@ final class Heartbeat {
             return;
         }
         long timeoutMs = timeouts.shortestMs();
+        if (handshakeProgresses()) {
+            state = state.resumed(nowMs);
+            // If the peer stops now, a new second connection has to show it.
+            secondTriedMs = nowMs - timeoutMs;
+        }
         if (watched != null && state.isHeartbeatDue(nowMs, timeoutMs)) {
             state = state.waiting(nowMs);
             sendRequest(watched);
@@ -103,6 +138,16 @@ final class Heartbeat {
             connectAgain(timeoutMs);
         }
         report(nowMs);
+    }
+
+    /**
+     * A login may take longer than the timeout, on either side. That counts only while no heartbeat could be sent: a broker's network
+     * threads may complete handshakes while its request threads hang.
+     */
+    private boolean handshakeProgresses() {
+        boolean onWatched = watched != null && Handshake.takeProgress(watched);
+        boolean onSecond = second != null && Handshake.takeProgress(second);
+        return onWatched || (onSecond && (watched == null || !Handshake.isComplete(watched)));
     }
 
     /** After an outage, a new connection works much sooner than one whose packets were lost. */
@@ -153,12 +198,13 @@ final class Heartbeat {
     }
 
     private static void sendRequest(Channel channel) {
+        Handshake.renewIfDue(channel);
         // If this fails, the connection closes, which is handled.
         var unused = channel.writeAndFlush(HeartbeatFrame.request());
     }
 
     private void connectAgain(long timeoutMs) {
-        ChannelFuture connecting = connector.connect(loop, endpoint, timeoutMs, new ChannelInitializer<>() {
+        ChannelFuture connecting = connector.connect(loop, brokerId, endpoint, timeoutMs, new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel made) {
                 HeartbeatFrame.onResponse(made.pipeline(), () -> responded(made));
@@ -172,8 +218,10 @@ final class Heartbeat {
                 sendRequest(made);
             }
         });
-        made.closeFuture().addListener(gone -> {
-            if (second == made) {
+        Handshake.whenClosed(made, rejected -> {
+            if (rejected) {
+                responded(made);
+            } else if (second == made) {
                 second = null;
                 state = state.notAccepted();
             }

@@ -9,6 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.transport.Connector;
+import io.regent.controller.transport.Handshake;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.ArrayList;
@@ -79,6 +80,9 @@ final class PeerConnections {
     private Optional<Future<?>> nextAttempt = Optional.empty();
     private boolean connecting;
     private int shortLived;
+
+    /** How many connections in a row closed because TLS or the login failed. */
+    private int rejections;
     /** What was reported about the peer since it last responded. One that hangs may die as well. */
     private boolean reportedDead;
 
@@ -106,7 +110,7 @@ final class PeerConnections {
         this.endpoint = endpoint;
         this.listener = listener;
         this.heartbeat = connector.canSendRequests(endpoint)
-                ? Optional.of(new Heartbeat(loop, endpoint, timeouts, connector, new HeartbeatListener()))
+                ? Optional.of(new Heartbeat(loop, peer.id(), endpoint, timeouts, connector, new HeartbeatListener()))
                 : Optional.empty();
     }
 
@@ -164,6 +168,9 @@ final class PeerConnections {
         if (channels.isEmpty()) {
             return lastAttemptFailed ? PeerWatch.ConnectionState.FAILED : PeerWatch.ConnectionState.CONNECTING;
         }
+        if (rejections > 0 && channels.stream().noneMatch(Handshake::isComplete)) {
+            return PeerWatch.ConnectionState.FAILED;
+        }
         return heartbeat.map(each -> each.connectionState(nowMs)).orElse(PeerWatch.ConnectionState.CONNECTED);
     }
 
@@ -186,6 +193,7 @@ final class PeerConnections {
         connecting = true;
         ChannelFuture attempt = connector.connect(
                 loop,
+                peer.id(),
                 endpoint,
                 CONNECT_TIMEOUT_MS,
                 new IgnoreErrors(),
@@ -218,15 +226,30 @@ final class PeerConnections {
         listener.connected(peer.id());
         heartbeat.ifPresentOrElse(each -> each.connected(made), () -> reportAliveIfItStaysOpen(made));
         connectAfter(SocketEvidence.STAGGER_MS);
-        made.closeFuture().addListener(gone -> {
+        Handshake.whenClosed(made, rejected -> {
             channels.remove(made);
-            if (!closed) {
+            if (closed) {
+                return;
+            }
+            if (rejected) {
+                rejected();
+            } else {
                 closed(SocketPeerWatch.nowMs() - sinceMs);
             }
         });
     }
 
+    private void rejected() {
+        evidence = evidence.rejected();
+        lastAttemptFailed = true;
+        connectAfter(Handshake.BACKOFF.backoff(rejections++));
+        if (channels.isEmpty()) {
+            listener.connectFailed(peer.id());
+        }
+    }
+
     private void closed(long ageMs) {
+        rejections = 0;
         evidence = evidence.closed(ageMs, SocketPeerWatch.nowMs());
         if (channels.isEmpty()) {
             listener.disconnected(peer.id());
@@ -241,6 +264,7 @@ final class PeerConnections {
     }
 
     private void failed(Throwable cause) {
+        heartbeat.ifPresent(Heartbeat::connectFailed);
         ConnectFailure failure = ConnectFailure.of(cause);
         if (failure == ConnectFailure.RESET && ++shortLived <= MAX_SHORT_LIVED) {
             connectAfter(delayAfterShortLivedMs());

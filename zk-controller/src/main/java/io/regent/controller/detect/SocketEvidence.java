@@ -57,6 +57,11 @@ record SocketEvidence(int open, long closedMs, boolean closedTogether, int refus
         return new SocketEvidence(open - 1, nowMs, wasLast && (withTheOther || ageMs < STAGGER_MS), refusals);
     }
 
+    /** An established connection closed because TLS or the login failed. A running process did that, so it is no sign of a death. */
+    SocketEvidence rejected() {
+        return new SocketEvidence(open - 1, closedMs, false, 0);
+    }
+
     /** A connection was refused by the peer's kernel. */
     SocketEvidence refused() {
         return new SocketEvidence(open, closedMs, closedTogether, refusals + 1);

@@ -7,6 +7,8 @@ import io.regent.controller.transport.BrokerConnection;
 import io.regent.controller.transport.BrokerResponse;
 import io.regent.controller.transport.BrokerTransport;
 import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.transport.Obstacle;
+import io.regent.controller.transport.Obstacles;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
@@ -14,6 +16,7 @@ import io.regent.metadata.PartitionSet;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +56,7 @@ final class BrokerChannel {
     private final BrokerTransport.EventLoop eventLoop;
     private final TermContext shared;
     private final ChannelMetrics metrics;
+    private final Obstacles obstacles;
     private final BiConsumer<PartitionSet, ClusterImage> whenLed;
     private final Consumer<PartitionSet> whenServed;
     private final ControlResponseHandler responses;
@@ -76,7 +80,7 @@ final class BrokerChannel {
     private boolean stateIsKnown;
     private RequestSource.Outgoing inFlight;
     private int unacknowledged;
-    /** Whether the last response was STALE_BROKER_EPOCH. A new connection then does not count as a success. */
+    /** Whether the last response refused the whole request. A new connection then does not count as a success. */
     private boolean isRefused;
 
     /** Used by the controller's loop only. */
@@ -106,6 +110,7 @@ final class BrokerChannel {
             BrokerTransport.EventLoop eventLoop,
             TermContext shared,
             ChannelMetrics metrics,
+            Obstacles obstacles,
             BiConsumer<PartitionSet, ClusterImage> whenLed,
             Consumer<PartitionSet> whenServed) {
         this.term = shared.term();
@@ -114,6 +119,7 @@ final class BrokerChannel {
         this.eventLoop = eventLoop;
         this.shared = shared;
         this.metrics = metrics;
+        this.obstacles = obstacles;
         this.whenLed = whenLed;
         this.whenServed = whenServed;
         this.responses = new ControlResponseHandler(term, broker, shared);
@@ -432,19 +438,33 @@ final class BrokerChannel {
         var unused = over.send(outgoing.body()).whenComplete((response, failure) -> {
             // If the response is lost, the request stays in flight, and the next connection sends it again.
             if (failure == null && over == connection && !closed) {
-                isRefused = response.isStaleBrokerEpoch();
+                Optional<String> refusal = refusal(response.controlError());
+                isRefused = refusal.isPresent();
                 if (isRefused) {
-                    // Either the broker has registered again, and this channel will be closed, or another broker has
-                    // its address.
                     disconnect();
-                    connectLater(
-                            endpoint.orElseThrow(),
-                            "the broker at this address has a broker epoch newer than " + broker.epoch());
+                    connectLater(endpoint.orElseThrow(), refusal.get());
                 } else {
+                    obstacles.authorized(brokerId);
                     responded(outgoing.batch(), response);
                 }
             }
         });
+    }
+
+    /** Why the request has to be sent again; empty if the broker has processed it. */
+    private Optional<String> refusal(Errors error) {
+        if (error == Errors.STALE_BROKER_EPOCH) {
+            // Either the broker has registered again, and this channel will be closed, or another broker has its
+            // address.
+            return Optional.of("the broker at this address has a broker epoch newer than " + broker.epoch());
+        }
+        if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
+            String why = "it responds with " + error.name()
+                    + ", since this node's principal lacks ClusterAction on the cluster";
+            obstacles.met(brokerId, new Obstacle(Obstacle.Cause.AUTHORIZATION, why));
+            return Optional.of(why);
+        }
+        return Optional.empty();
     }
 
     private void responded(Outbox.Batch batch, BrokerResponse response) {

@@ -10,6 +10,7 @@ import io.regent.controller.transport.BrokerTransport;
 import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.transport.NettyTransport;
+import io.regent.controller.transport.Obstacle;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
@@ -20,6 +21,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,8 +29,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ public final class BrokerChannels implements BrokerLink {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerChannels.class);
 
     private static final String TOTAL_QUEUE_SIZE = "TotalQueueSize";
+    private static final String UNUSABLE_BROKERS = "UnusableBrokerCount";
 
     private final LinkSettings settings;
     private final Connector connector;
@@ -77,11 +80,26 @@ public final class BrokerChannels implements BrokerLink {
                 () -> channels.values().stream()
                         .mapToInt(BrokerChannel::queueSize)
                         .sum());
+        for (Obstacle.Cause cause : Obstacle.Cause.values()) {
+            metrics.newGauge(UNUSABLE_BROKERS, () -> connector.obstacles().count(cause), tags(cause));
+        }
+    }
+
+    private static Map<String, String> tags(Obstacle.Cause cause) {
+        return Map.of("cause", cause.name().toLowerCase(Locale.ROOT));
     }
 
     @Override
     public void start(Consumer<LinkEvent> newListener) {
         listener = newListener;
+    }
+
+    @Override
+    public void nodesObserved(Collection<BrokerRegistration> nodes, boolean mayBecomeController) {
+        connector.obstacles().retain(nodes.stream().map(BrokerRegistration::id).collect(Collectors.toSet()));
+        if (mayBecomeController) {
+            transport.prepare(nodes);
+        }
     }
 
     @Override
@@ -145,9 +163,10 @@ public final class BrokerChannels implements BrokerLink {
         BrokerChannel channel = new BrokerChannel(
                 broker,
                 settings,
-                transport.nextLoop(),
+                transport.loopFor(broker.id()),
                 context,
                 new ChannelMetrics(metrics, broker.id()),
+                connector.obstacles(),
                 this::led,
                 this::served);
         channels.put(broker.id(), channel);
@@ -179,7 +198,7 @@ public final class BrokerChannels implements BrokerLink {
                     term,
                     broker.id(),
                     settings.listenerName(),
-                    SecurityProtocol.PLAINTEXT,
+                    connector.protocol(),
                     broker.endpoints());
         }
         return endpoint;
@@ -292,6 +311,7 @@ public final class BrokerChannels implements BrokerLink {
     @Override
     public void endTerm() {
         List.copyOf(channels.keySet()).forEach(this::drop);
+        connector.obstacles().forgetAuthorization();
         context = null;
         suspected = List.of();
         isSettled = false;
@@ -302,6 +322,9 @@ public final class BrokerChannels implements BrokerLink {
     public void close() {
         endTerm();
         metrics.removeMetric(TOTAL_QUEUE_SIZE);
+        for (Obstacle.Cause cause : Obstacle.Cause.values()) {
+            metrics.removeMetric(UNUSABLE_BROKERS, tags(cause));
+        }
         transport.close();
     }
 }

@@ -105,7 +105,8 @@ public final class ControllerLoop {
         this.timeline = new TermTimeline(settings.nodeId());
         this.clock = new TermClock(timeline, ports.timers(), metrics, history);
         this.phase = new CurrentPhase(ports.timers(), this::post);
-        this.peers = new Peers(ports.peers());
+        this.peers = new Peers(
+                ports.peers(), nodes -> ports.link().nodesObserved(nodes, settings.candidacy() != Candidacy.NEVER));
         DeathListener deaths = new DeathListener();
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,7 @@ final class Peers {
     private static final int NEVER = Integer.MAX_VALUE;
 
     private final PeerWatch watch;
+    private final Consumer<List<BrokerRegistration>> whenObserved;
     /** The last registration of each node that is not gone. */
     private final Map<Integer, BrokerRegistration> watched = new TreeMap<>();
     /** The broker epoch since which each of these nodes is watched without a break. */
@@ -46,7 +48,9 @@ final class Peers {
      */
     private record Death(PeerWatch.Dead report, int removedInEpoch) {}
 
-    Peers(PeerWatch watch) {
+    /** @param whenObserved receives {@link #nodes} whenever registrations were read */
+    Peers(PeerWatch watch, Consumer<List<BrokerRegistration>> whenObserved) {
+        this.whenObserved = whenObserved;
         this.watch = watch;
     }
 
@@ -72,6 +76,7 @@ final class Peers {
         deaths.keySet().retainAll(watched.keySet());
         silent.retainAll(watched.keySet());
         watch.watch(nodes());
+        whenObserved.accept(nodes());
     }
 
     /** Whether the registrations have been read. */

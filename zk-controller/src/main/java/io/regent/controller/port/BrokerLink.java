@@ -17,6 +17,13 @@ public interface BrokerLink extends AutoCloseable {
     void start(Consumer<LinkEvent> listener);
 
     /**
+     * Sets all nodes that are not gone, whether or not this one is the controller.
+     *
+     * @param mayBecomeController whether connections are to be logged in before a term needs them
+     */
+    default void nodesObserved(Collection<BrokerRegistration> nodes, boolean mayBecomeController) {}
+
+    /**
      * Sets the live brokers. Nothing more is sent to brokers that are neither here nor suspected; one with a new broker epoch starts with an
      * empty queue.
      */

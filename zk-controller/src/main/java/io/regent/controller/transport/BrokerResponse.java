@@ -89,15 +89,14 @@ public sealed interface BrokerResponse {
         return type.cast(((Whole) this).response());
     }
 
-    /** Whether the broker refused the whole control request because its own broker epoch is higher. */
-    default boolean isStaleBrokerEpoch() {
-        Errors error = switch (this) {
+    /** The error with which the broker refused a whole control request, or {@link Errors#NONE}. */
+    default Errors controlError() {
+        return switch (this) {
             case LeaderAndIsr response -> response.error();
             case Whole(UpdateMetadataResponse response) -> response.error();
             case Whole(StopReplicaResponse response) -> response.error();
             case Whole other -> Errors.NONE;
         };
-        return error == Errors.STALE_BROKER_EPOCH;
     }
 
     /**

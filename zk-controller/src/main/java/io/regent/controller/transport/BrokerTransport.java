@@ -1,7 +1,9 @@
 package io.regent.controller.transport;
 
 import io.regent.controller.link.BrokerChannels;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import java.util.Collection;
 import java.util.concurrent.Executor;
 
 /** Provides event loops and connections to {@link BrokerChannels}, behind an interface for simulations. Any thread. */
@@ -19,6 +21,14 @@ public interface BrokerTransport extends AutoCloseable {
 
     /** The event loop for the next channel. */
     EventLoop nextLoop();
+
+    /** The event loop for a channel to this broker: the one that has a connection ready, if any has. */
+    default EventLoop loopFor(int brokerId) {
+        return nextLoop();
+    }
+
+    /** Keeps a connection ready to exactly these brokers, if making one is expensive. Called by the thread that calls {@link #loopFor}. */
+    default void prepare(Collection<BrokerRegistration> brokers) {}
 
     /** Runs the task on every event loop. This task may block: nothing is sent or received meanwhile. */
     void executeOnEveryLoop(Runnable task);

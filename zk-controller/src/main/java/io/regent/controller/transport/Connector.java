@@ -1,19 +1,22 @@
 package io.regent.controller.transport;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Opens every connection from the controller and the failure detector to a broker: chooses the endpoint, resolves its name and
- * connects. Callers bring their own event loops. Any thread; it never blocks.
+ * Opens every connection from the controller and the failure detector to a broker: chooses the endpoint, resolves its name,
+ * connects, and adds the {@link Handshake}. Callers bring their own event loops. Any thread; it never blocks.
  */
 public final class Connector {
 
@@ -26,6 +29,8 @@ public final class Connector {
 
     private final String listenerName;
     private final HostResolver resolver;
+    private final ConnectionSecurity security;
+    private final Obstacles obstacles = new Obstacles();
 
     /** @param listenerName the brokers' listener to connect to: {@code inter.broker.listener.name} */
     public Connector(String listenerName) {
@@ -33,6 +38,11 @@ public final class Connector {
     }
 
     public Connector(String listenerName, HostResolver resolver) {
+        this(listenerName, resolver, ConnectionSecurity.PLAINTEXT);
+    }
+
+    public Connector(String listenerName, HostResolver resolver, ConnectionSecurity security) {
+        this.security = security;
         this.listenerName = listenerName;
         this.resolver = resolver;
     }
@@ -44,21 +54,59 @@ public final class Connector {
 
     /** Whether a connection to this endpoint can carry requests. Otherwise it only shows that the process is alive. */
     public boolean canSendRequests(Endpoint endpoint) {
-        return endpoint.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name);
+        return endpoint.securityProtocol().equals(protocol().name);
     }
 
-    /** Starts to connect. The timeout does not include the look-up of the host name. */
+    public SecurityProtocol protocol() {
+        return security.protocol();
+    }
+
+    boolean isSecured() {
+        return security.isSecured();
+    }
+
+    /** Why brokers cannot be served, as found by all connections of this node. */
+    public Obstacles obstacles() {
+        return obstacles;
+    }
+
+    /**
+     * Starts to connect. The future completes with the TCP connection, before any handshake. The timeout does not include the look-up
+     * of the host name.
+     */
     public ChannelFuture connect(
-            EventLoop loop, Endpoint endpoint, long timeoutMs, ChannelHandler handler, Option<?>... options) {
+            EventLoop loop,
+            int brokerId,
+            Endpoint endpoint,
+            long timeoutMs,
+            ChannelHandler handler,
+            Option<?>... options) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
                 .resolver(resolver)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, timeoutMs))
-                .handler(handler);
+                .handler(isSecured() && canSendRequests(endpoint) ? secured(brokerId, endpoint, handler) : handler);
         for (Option<?> option : options) {
             option.applyTo(bootstrap);
         }
-        return bootstrap.connect(endpoint.host(), endpoint.port());
+        return bootstrap.connect(endpoint.host(), endpoint.port()).addListener(done -> {
+            if (done.isSuccess()) {
+                obstacles.reached(brokerId);
+            } else if (!(done.cause() instanceof ClosedChannelException)) {
+                obstacles.met(
+                        brokerId,
+                        new Obstacle(Obstacle.Cause.UNREACHABLE, done.cause().toString()));
+            }
+        });
+    }
+
+    private ChannelHandler secured(int brokerId, Endpoint endpoint, ChannelHandler handler) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel made) {
+                made.pipeline().addLast(new Handshake(brokerId, endpoint, security, obstacles), handler);
+            }
+        };
     }
 }

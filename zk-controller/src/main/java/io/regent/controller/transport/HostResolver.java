@@ -25,7 +25,7 @@ import java.util.function.Function;
 public final class HostResolver extends AddressResolverGroup<InetSocketAddress> {
 
     /** Uses the JDK's look-up. It holds no thread while idle, and need not be closed. */
-    static final HostResolver SYSTEM = new HostResolver(InetAddress::getByName);
+    public static final HostResolver SYSTEM = new HostResolver(InetAddress::getByName);
 
     /** The most names that are looked up at a time; more than a cluster has nodes. Further look-ups fail. */
     static final int MAX_LOOK_UPS = 1_024;

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -42,12 +43,15 @@ final class NettyConnection implements BrokerConnection {
     /** The first version in which a request can forbid the creation of topics. */
     private static final short METADATA_LOWEST = 4;
 
+    /** Far below any usual {@code connections.max.idle.ms} or {@code connections.max.reauth.ms}. */
+    private static final long KEEP_ALIVE_MS = 10_000;
+
     private record InFlight(RequestHeader header, CompletableFuture<BrokerResponse> response) {}
 
     private final EventLoop loop;
     private final String clientId;
     private final long timeoutMs;
-    private final Listener listener;
+    private Listener listener;
     /** The id that the broker has to confirm before it is sent anything; empty if no check is needed. */
     private final OptionalInt expectedId;
 
@@ -81,6 +85,7 @@ final class NettyConnection implements BrokerConnection {
                 loop, settings, isCertain ? OptionalInt.empty() : OptionalInt.of(brokerId), listener);
         ChannelFuture connecting = connector.connect(
                 loop,
+                brokerId,
                 at,
                 connection.timeoutMs,
                 connection.new Pipeline(),
@@ -89,6 +94,11 @@ final class NettyConnection implements BrokerConnection {
                 // Close with a reset. Otherwise the kernel could deliver an old request after newer ones.
                 new Connector.Option<>(ChannelOption.SO_LINGER, 0));
         connection.channel = connecting.channel();
+        if (connector.isSecured()) {
+            Future<?> keepAlive = loop.scheduleWithFixedDelay(
+                    connection::keepAlive, KEEP_ALIVE_MS, KEEP_ALIVE_MS, TimeUnit.MILLISECONDS);
+            connection.channel.closeFuture().addListener(gone -> keepAlive.cancel(false));
+        }
         connecting.addListener(done -> connection.connected(done.isSuccess() ? null : done.cause()));
         return connection;
     }
@@ -143,7 +153,7 @@ final class NettyConnection implements BrokerConnection {
                         fail("the broker responded to ApiVersions with " + error);
                     } else {
                         versions = response;
-                        expectedId.ifPresentOrElse(this::confirmId, listener::ready);
+                        expectedId.ifPresentOrElse(this::confirmId, () -> listener.ready());
                     }
                 });
     }
@@ -156,6 +166,32 @@ final class NettyConnection implements BrokerConnection {
                 listener.ready();
             }
         });
+    }
+
+    /** Whether requests can be sent, and none is in flight. */
+    boolean isIdle() {
+        return !closed && versions != null && inFlight.isEmpty();
+    }
+
+    /** From now on this listener is called instead, first with {@link Listener#ready}. Only while {@link #isIdle}. */
+    void handOver(Listener next) {
+        listener = next;
+        loop.execute(() -> {
+            if (!closed) {
+                next.ready();
+            }
+        });
+    }
+
+    /**
+     * Sends a request now and then while there are no others, so that the broker does not close the connection and its login is
+     * renewed before it is needed.
+     */
+    private void keepAlive() {
+        if (isIdle()) {
+            short oldest = ApiKeys.API_VERSIONS.oldestVersion();
+            var unused = send(Body.of(new ApiVersionsRequestData(), oldest));
+        }
     }
 
     @Override
@@ -195,6 +231,9 @@ final class NettyConnection implements BrokerConnection {
         }
         RequestHeader header = new RequestHeader(body.key(), body.version(), clientId, nextCorrelationId++);
         RequestFrame frame = new RequestFrame(header, body);
+        if (inFlight.isEmpty()) {
+            Handshake.renewIfDue(channel);
+        }
         InFlight sent = new InFlight(header, response);
         inFlight.add(sent);
         channel.writeAndFlush(frame).addListener(written -> {

@@ -5,7 +5,14 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.controller.threads.EssentialThreads;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** {@link BrokerTransport} over Netty, on a few event loops of its own. Any thread. */
@@ -21,6 +28,10 @@ public final class NettyTransport implements BrokerTransport {
             EssentialThreads.current().watching(new DefaultThreadFactory("controller-link", true)),
             NioIoHandler.newFactory());
 
+    private record Spare(BrokerRegistration broker, io.netty.channel.EventLoop loop, SpareConnection connection) {}
+
+    private final Map<Integer, Spare> spares = new ConcurrentHashMap<>();
+
     public NettyTransport(LinkSettings settings, Connector connector) {
         this.connector = connector;
         this.settings = settings;
@@ -29,6 +40,40 @@ public final class NettyTransport implements BrokerTransport {
     @Override
     public EventLoop nextLoop() {
         return new NettyLoop(loops.next());
+    }
+
+    @Override
+    public EventLoop loopFor(int brokerId) {
+        Spare spare = spares.get(brokerId);
+        return spare == null ? nextLoop() : new NettyLoop(spare.loop());
+    }
+
+    @Override
+    public void prepare(Collection<BrokerRegistration> brokers) {
+        if (!connector.isSecured()) {
+            return;
+        }
+        Set<BrokerRegistration> wanted = Set.copyOf(brokers);
+        for (Spare spare : List.copyOf(spares.values())) {
+            if (!wanted.contains(spare.broker())) {
+                spares.remove(spare.broker().id());
+                spare.loop().execute(spare.connection()::close);
+            }
+        }
+        for (BrokerRegistration broker : wanted) {
+            connector
+                    .endpoint(broker)
+                    .filter(connector::canSendRequests)
+                    .ifPresent(at -> spares.computeIfAbsent(broker.id(), id -> openSpare(broker, at)));
+        }
+    }
+
+    private Spare openSpare(BrokerRegistration broker, Endpoint at) {
+        io.netty.channel.EventLoop loop = loops.next();
+        SpareConnection connection = new SpareConnection(
+                loop, at, listener -> NettyConnection.open(loop, connector, broker.id(), at, settings, listener));
+        loop.execute(connection::open);
+        return new Spare(broker, loop, connection);
     }
 
     @Override
@@ -55,7 +100,10 @@ public final class NettyTransport implements BrokerTransport {
 
         @Override
         public BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener) {
-            return NettyConnection.open(loop, connector, brokerId, endpoint, settings, listener);
+            return Optional.ofNullable(spares.get(brokerId))
+                    .filter(spare -> spare.loop().equals(loop))
+                    .flatMap(spare -> spare.connection().take(endpoint, listener))
+                    .orElseGet(() -> NettyConnection.open(loop, connector, brokerId, endpoint, settings, listener));
         }
     }
 

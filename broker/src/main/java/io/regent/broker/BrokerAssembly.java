@@ -69,8 +69,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.replica.ReplicaSelector;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
-import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
 import org.apache.kafka.common.utils.AppInfoParser;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerState;
@@ -124,8 +122,7 @@ final class BrokerAssembly {
     private final StoppableClock clock = new StoppableClock();
 
     /** What SCRAM logins are checked against. It has all mechanisms, since a listener may be added at run time. */
-    private final CredentialProvider credentials = new CredentialProvider(
-            ScramMechanism.mechanismNames(), new DelegationTokenCache(ScramMechanism.mechanismNames()));
+    private final CredentialProvider credentials = RequestServer.newCredentials();
 
     /** If the wall clock were set back, the windows of rates would not end, and clients within their quotas would be throttled. */
     private final Time sensorClock = new MonotonicTime(Time.SYSTEM);
@@ -210,6 +207,7 @@ final class BrokerAssembly {
     /** Must come before the registration, which relies on the broker holding its ports. */
     private RequestServer bindListeners() {
         RequestServer server = parts.keep("listeners", new RequestServer(PartSettings.network(config, config)));
+        server.authenticateWith(credentials);
         server.bind();
         return server;
     }

@@ -53,6 +53,12 @@ public final class RegentConfigs {
     /** Shorter timeouts would be exceeded by ordinary pauses of a garbage collector or a busy machine. */
     static final long MIN_TIMEOUT_MS = 500;
 
+    public static final String LOGIN_TIMEOUT_MS_CONFIG = "regent.login.timeout.ms";
+    private static final long DEFAULT_LOGIN_TIMEOUT_MS = 10_000;
+    private static final String LOGIN_TIMEOUT_MS_DOC =
+            "How long a connection to a listener may take for its TLS handshake and its SASL login together, or for a "
+                    + "re-authentication, in milliseconds. After that, the broker closes it.";
+
     public static final String CONTROLLER_PREFERRED_CONFIG = "regent.controller.preferred";
     private static final String CONTROLLER_PREFERRED_DOC =
             "Whether this node takes over from an active controller that is not preferred. A preferred controller"
@@ -124,6 +130,13 @@ public final class RegentConfigs {
                         false,
                         ConfigDef.Importance.MEDIUM,
                         UNSAFE_FAILOVER_ENABLE_DOC)
+                .define(
+                        LOGIN_TIMEOUT_MS_CONFIG,
+                        ConfigDef.Type.LONG,
+                        DEFAULT_LOGIN_TIMEOUT_MS,
+                        ConfigDef.Range.atLeast(MIN_TIMEOUT_MS),
+                        ConfigDef.Importance.LOW,
+                        LOGIN_TIMEOUT_MS_DOC)
                 .define(
                         CONTROLLER_PREFERRED_CONFIG,
                         ConfigDef.Type.BOOLEAN,

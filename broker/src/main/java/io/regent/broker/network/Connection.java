@@ -1,15 +1,18 @@
 package io.regent.broker.network;
 
-import org.apache.kafka.server.authorizer.Authorizer;
-import java.util.Optional;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.regent.broker.network.decode.FrameAssembler;
+import io.regent.broker.network.login.ListenerSecurity;
+import io.regent.broker.network.login.Login;
 import io.regent.broker.network.memory.MemoryTurn;
 import io.regent.broker.network.memory.ReadAhead;
 import io.regent.broker.network.memory.RequestMemory;
@@ -20,12 +23,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.InvalidReceiveException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * responses written. As in Kafka, only a response that cannot be written ends that early.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel, which channelInactive sees.
-final class Connection extends ChannelInboundHandlerAdapter implements SlowTransfers.Holder {
+final class Connection extends ChannelInboundHandlerAdapter implements SlowTransfers.Holder, Login.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     /** A read costs the same for one byte as for thousands, so the kernel collects those of a trickling frame this long. */
@@ -61,6 +69,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private final IdleTimeout idleTimeout;
 
     private ChannelHandlerContext context;
+    private Login login;
     private MemoryTurn memoryTurn;
     private ResponseWriter responseWriter;
     /** What is left of the last read; null when all of it is decoded. The socket is not read meanwhile. */
@@ -104,6 +113,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         this.assembler = new FrameAssembler(maxFrameBytes);
     }
 
+    /** Adds this to the pipeline, behind what the listener's protocol needs. */
+    void serve(SocketChannel channel, ListenerSecurity security) {
+        channel.pipeline().addLast(idleTimeout);
+        login = security.begin(channel, decoder.connectionId(), this);
+        channel.pipeline().addLast(this);
+    }
+
+    @Override
+    public void loggedIn(KafkaPrincipal principal, ClientInformation client) {
+        decoder.loggedIn(principal, client);
+    }
+
+    @Override
+    public void loginContinues() {
+        run(this::decodeUnread);
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         this.context = added;
@@ -121,7 +147,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     private boolean wantsBytes() {
-        return unread == null && !inputEnded && throttles == 0 && !exchanges.isFull() && !memoryTurn.isWaiting();
+        return unread == null
+                && !inputEnded
+                && throttles == 0
+                && !exchanges.isFull()
+                && !memoryTurn.isWaiting()
+                && !login.isBusy();
     }
 
     @Override
@@ -132,7 +163,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             return;
         }
         lastReadNs = System.nanoTime();
-        unread = bytes;
+        // TLS passes on one read in several pieces.
+        unread = unread == null ? bytes : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), unread, bytes);
         decodeUnread();
         if (assembler.trickles()) {
             throttle(TRICKLE_PAUSE_MS);
@@ -145,12 +177,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             return;
         }
         try {
-            while (unread != null && canTakeRequest()) {
-                ByteBuffer frame = assembler.next(unread);
-                if (frame != null) {
-                    receive(frame, unread);
-                }
-                if (!unread.isReadable()) {
+            while (unread != null && (login.isComplete() ? decodeSome() : login.take(unread))) {
+                if (unread != null && !unread.isReadable()) {
                     releaseUnread();
                 }
             }
@@ -169,11 +197,33 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         closeIfDone();
     }
 
+    /** Decodes up to the end of a request; false if the limits allow none now. */
+    private boolean decodeSome() {
+        if (!canTakeRequest()) {
+            return false;
+        }
+        ByteBuffer frame = assembler.next(unread);
+        if (frame != null) {
+            if (!login.intercepts(frame)) {
+                receive(frame, unread);
+            }
+            memory = null;
+            memoryTurn.end();
+            transferEnded();
+        }
+        return true;
+    }
+
     private boolean canTakeRequest() {
         if (throttles > 0 || !exchanges.acceptsNext() || (parked && memory == null)) {
             return false;
         }
-        assembler.apiKey(unread).ifPresent(key -> classify(key, assembler.announcedBytes()));
+        Optional<ApiKeys> key = assembler.apiKey(unread);
+        // The responses of a re-authentication must not overtake earlier ones.
+        if (!exchanges.isEmpty() && key.orElse(null) == ApiKeys.SASL_HANDSHAKE) {
+            return false;
+        }
+        key.ifPresent(known -> classify(known, assembler.announcedBytes()));
         return hasMemory();
     }
 
@@ -199,9 +249,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         classify(request.header.apiKey(), frameBytes);
         exchanges.add(new Exchange(this, dispatchers.of(traffic), memory, request, frameBytes, frame));
         memory.hold(frameBytes);
-        memory = null;
-        memoryTurn.end();
-        transferEnded();
         // The request may have been read long ago, and may get no response.
         idleTimeout.resetReadTimeout();
     }
@@ -388,7 +435,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
         queuedResponses = exchanges.completed();
         countTransfer();
-        if (wasFull && exchanges.acceptsNext()) {
+        if ((wasFull && exchanges.acceptsNext()) || (unread != null && exchanges.isEmpty())) {
             decodeUnread();
         }
         closeIfDone();
@@ -461,6 +508,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             LOG.debug("Connection {} failed: {}", decoder.connectionId(), cause.toString());
             // A read has failed, and Netty reports the end of the input next.
             peerIs(PeerState.RESET);
+        } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException) {
+            // The login reports a failed handshake.
+            LOG.debug("Closing connection {}: TLS has failed", decoder.connectionId());
+            close();
         } else {
             closeAfterError(cause);
         }
@@ -486,7 +537,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     private void closeIfDone() {
-        if (inputEnded && !closing && unread == null && exchanges.isEmpty()) {
+        if (inputEnded && !closing && unread == null && exchanges.isEmpty() && !login.isBusy()) {
             closeAfterFlush();
         }
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import io.regent.broker.network.login.SecuritySettings;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -27,11 +28,12 @@ record EncodedResponse(Send send, Map<Errors, Integer> errorCounts, long heldByt
     static EncodedResponse of(RequestContext request, AbstractResponse response) {
         Send send = request.buildResponseSend(response);
         return response instanceof FetchResponse fetched
-                ? ofFetch(send, fetched)
+                ? ofFetch(send, fetched, !SecuritySettings.hasTls(request.securityProtocol))
                 : new EncodedResponse(send, response.errorCounts(), send.size() + ResponseWriter.CHUNK_BYTES);
     }
 
-    private static EncodedResponse ofFetch(Send send, FetchResponse response) {
+    /** @param zeroCopy false for TLS, which must read the records, a chunk at a time */
+    private static EncodedResponse ofFetch(Send send, FetchResponse response, boolean zeroCopy) {
         Map<FileChannel, Path> paths = new HashMap<>();
         long heapBytes = send.size();
         long copiedBytes = send.size();
@@ -41,7 +43,9 @@ record EncodedResponse(Send send, Map<Errors, Integer> errorCounts, long heldByt
                 if (records != null && !(records instanceof MemoryRecords)) {
                     heapBytes += SLICE_BYTES - records.sizeInBytes();
                 }
-                if (records instanceof FileRecords file && file.sizeInBytes() >= ResponseWriter.ZERO_COPY_FROM_BYTES) {
+                if (zeroCopy
+                        && records instanceof FileRecords file
+                        && file.sizeInBytes() >= ResponseWriter.ZERO_COPY_FROM_BYTES) {
                     paths.put(file.channel(), file.file().toPath());
                     copiedBytes -= file.sizeInBytes();
                 }

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import io.regent.broker.network.login.SecuritySettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToIntFunction;
@@ -24,7 +25,7 @@ record ListenerSettings(
         int networkThreads,
         int maxConnections,
         int maxConnectionsPerSecond,
-        Principals principals) {
+        SecuritySettings security) {
 
     static ListenerSettings of(AbstractConfig config, Endpoint endpoint, ListenerName interBroker, int listeners) {
         ListenerName name = new ListenerName(endpoint.listenerName().orElseThrow());
@@ -47,6 +48,6 @@ record ListenerSettings(
                 threads,
                 ownLimit.applyAsInt(SocketServerConfigs.MAX_CONNECTIONS_CONFIG),
                 ownLimit.applyAsInt(SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG),
-                new Principals(name, values));
+                SecuritySettings.of(config, name, endpoint.securityProtocol(), name.equals(interBroker)));
     }
 }

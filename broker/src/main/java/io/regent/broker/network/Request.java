@@ -14,6 +14,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,8 +130,12 @@ public final class Request {
                 : (int) Math.max(1, throttleMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - throttledAtNs));
     }
 
-    /** Whether the controller or another broker sent it. */
+    /** Whether the controller or another broker sent it. On PLAINTEXT without an authorizer, nothing can refute such a claim. */
     public boolean isFromBroker() {
+        if (!context.fromPrivilegedListener
+                && (context.securityProtocol != SecurityProtocol.PLAINTEXT || access().isRestricted())) {
+            return false;
+        }
         return body instanceof FetchRequest fetch
                 ? fetch.isFromFollower()
                 : apiKey().clusterAction || TrafficClass.isFromBroker(context);

@@ -4,9 +4,11 @@ import io.regent.broker.network.decode.RequestSanityCheck;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.RequestContext;
@@ -26,26 +28,36 @@ final class RequestDecoder {
     private final String connectionId;
     private final InetSocketAddress peer;
     private final ListenerName listener;
-    private final boolean privileged;
-    private final KafkaPrincipal principal;
+    private final SecurityProtocol protocol;
+    private final Predicate<RequestContext> mayBeBroker;
+    private volatile KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
+    private volatile boolean privileged;
     private volatile ClientInformation client = ClientInformation.EMPTY;
 
-    /**
-     * @param privileged whether this is a connection to the inter-broker listener
-     */
+    /** @param mayBeBroker called once for each login; see {@link BrokerLogins} */
     RequestDecoder(
             String connectionId,
             InetSocketAddress peer,
             ListenerName listener,
-            boolean privileged,
-            KafkaPrincipal principal) {
+            SecurityProtocol protocol,
+            Predicate<RequestContext> mayBeBroker) {
         this.connectionId = connectionId;
         this.peer = peer;
         this.listener = listener;
-        this.privileged = privileged;
-        this.principal = principal;
+        this.protocol = protocol;
+        this.mayBeBroker = mayBeBroker;
     }
 
+    /** Sets whose the following requests are. No header is decoded meanwhile. */
+    void loggedIn(KafkaPrincipal user, ClientInformation software) {
+        principal = user;
+        if (client.equals(ClientInformation.EMPTY)) {
+            client = software;
+        }
+        privileged = mayBeBroker.test(contextOf(new RequestHeader(ApiKeys.API_VERSIONS, (short) 0, "", 0)));
+    }
+
+    /** Whether the connection may be a broker's. Its requests then have {@code fromPrivilegedListener}. */
     boolean isPrivileged() {
         return privileged;
     }
@@ -108,7 +120,7 @@ final class RequestDecoder {
                 Optional.of(peer.getPort()),
                 principal,
                 listener,
-                SecurityProtocol.PLAINTEXT,
+                protocol,
                 client,
                 privileged);
     }

@@ -1,5 +1,12 @@
 package io.regent.broker.network;
 
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.feature.Features;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+
 /**
  * Handles the requests that the server has decoded.
  *
@@ -12,4 +19,26 @@ public interface RequestHandler {
      * Responds to the request now or later, exactly once. If this method throws, the request type's error response is sent.
      */
     void handle(Request request);
+
+    /** What an ApiVersions request gets before a SASL login, when no request is handled yet. */
+    default ApiVersionsResponse apiVersions() {
+        return versionsOf(ApiKeys.zkBrokerApis());
+    }
+
+    /** Lists the stable versions of these api keys. It lists no features (KIP-584), since only KRaft clusters have them. */
+    static ApiVersionsResponse versionsOf(Set<ApiKeys> served) {
+        ApiVersionCollection versions = new ApiVersionCollection();
+        for (ApiKeys key : ApiKeys.values()) {
+            if (served.contains(key)) {
+                key.toApiVersion(false).ifPresent(versions::add);
+            }
+        }
+        return new ApiVersionsResponse.Builder()
+                .setApiVersions(versions)
+                .setSupportedFeatures(Features.emptySupportedFeatures())
+                .setFinalizedFeatures(Map.of())
+                .setFinalizedFeaturesEpoch(ApiVersionsResponse.UNKNOWN_FINALIZED_FEATURES_EPOCH)
+                .setZkMigrationEnabled(false)
+                .build();
+    }
 }

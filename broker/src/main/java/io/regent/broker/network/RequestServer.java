@@ -1,7 +1,5 @@
 package io.regent.broker.network;
 
-import org.apache.kafka.server.authorizer.Authorizer;
-import java.util.Optional;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -9,6 +7,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketChannelConfig;
 import io.netty.util.concurrent.Future;
+import io.regent.broker.network.login.ListenerSecurity;
 import io.regent.broker.network.memory.SlowTransfers;
 import io.regent.broker.network.transport.IdleTimeout;
 import io.regent.broker.network.transport.LimitedReads;
@@ -22,12 +21,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
+import org.apache.kafka.security.CredentialProvider;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,10 +64,13 @@ public final class RequestServer implements AutoCloseable {
     private final IdleMetrics idle = new IdleMetrics();
     private final SlowTransfers transfers;
     private final Map<ListenerName, Channel> bound = new LinkedHashMap<>();
+    private final Map<ListenerName, ListenerSecurity> securities = new ConcurrentHashMap<>();
     private final OpenConnections connections = new OpenConnections();
     private final AtomicLong connectionNumber = new AtomicLong();
     private volatile NetworkSettings settings;
+    private volatile RequestHandler handler;
     private volatile Dispatchers dispatchers;
+    private volatile CredentialProvider credentials = newCredentials();
     private volatile TrafficLimits limits = TrafficLimits.NONE;
     private volatile Optional<Authorizer> authorizer = Optional.empty();
 
@@ -84,9 +92,21 @@ public final class RequestServer implements AutoCloseable {
         this.allocator = allocator(settings.numNetworkThreads());
     }
 
+    /** Without users or tokens, for all SCRAM mechanisms: a listener that is added later may enable any. */
+    public static CredentialProvider newCredentials() {
+        return new CredentialProvider(
+                ScramMechanism.mechanismNames(), new DelegationTokenCache(ScramMechanism.mechanismNames()));
+    }
+
+    /** Only TLS takes buffers on the heap, where the JDK's ciphers work without copies. */
     private static PooledByteBufAllocator allocator(int threads) {
         int arenas = Math.min(2, threads);
-        return new PooledByteBufAllocator(true, 0, arenas, ALLOCATOR_PAGE_BYTES, ALLOCATOR_MAX_ORDER, 0, 0, false);
+        return new PooledByteBufAllocator(true, arenas, arenas, ALLOCATOR_PAGE_BYTES, ALLOCATOR_MAX_ORDER, 0, 0, false);
+    }
+
+    /** Sets the SCRAM users and delegation tokens that may log in; before {@link #bind}. */
+    public void authenticateWith(CredentialProvider users) {
+        credentials = users;
     }
 
     /**
@@ -98,6 +118,7 @@ public final class RequestServer implements AutoCloseable {
         for (ListenerSettings listener : settings.listeners()) {
             ListenerName name = listener.name();
             Endpoint endpoint = listener.endpoint();
+            securities.put(name, new ListenerSecurity(listener.security(), credentials, () -> handler.apiVersions()));
             ChannelFuture future =
                     listeningSocket(name).bind(addressOf(endpoint)).awaitUninterruptibly();
             if (!future.isSuccess()) {
@@ -131,6 +152,7 @@ public final class RequestServer implements AutoCloseable {
     /** Shows the connections of each listener in these metrics. */
     public void measureIn(Metrics sensors) {
         threads.keySet().forEach(listener -> connections.measure(listener, sensors));
+        securities.values().forEach(security -> security.measureIn(sensors));
     }
 
     /** Sets the quotas; before {@link #serve}. */
@@ -145,6 +167,7 @@ public final class RequestServer implements AutoCloseable {
 
     /** Starts to accept connections and to handle their requests. */
     public synchronized void serve(RequestHandler handler) {
+        this.handler = handler;
         dispatchers = new Dispatchers(handler, settings);
         metrics.registerQueueSizes(dispatchers, connections);
         var unused = threads.values()
@@ -214,7 +237,7 @@ public final class RequestServer implements AutoCloseable {
                     idleTimeout,
                     settings.socketRequestMaxBytes());
             configure(channel.config(), connection);
-            channel.pipeline().addLast(idleTimeout, connection);
+            connection.serve(channel, securities.get(listener.name()));
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("Failed to set up a connection from {}; closing it: {}", peer, e.toString());
             Acceptor.close(channel);
@@ -249,8 +272,8 @@ public final class RequestServer implements AutoCloseable {
                 id,
                 peer,
                 listener.name(),
-                listener.interBroker(),
-                listener.principals().of(peer.getAddress()));
+                listener.security().protocol(),
+                new BrokerLogins(listener.security(), authorizer)::includes);
     }
 
     private static InetSocketAddress addressOf(Endpoint endpoint) {
@@ -294,6 +317,8 @@ public final class RequestServer implements AutoCloseable {
         List<Future<?>> ends = new ArrayList<>();
         threads.values().forEach(own -> ends.addAll(own.shutDown()));
         ends.forEach(end -> end.awaitUninterruptibly(SHUTDOWN_TIMEOUT_MS));
+        securities.values().forEach(ListenerSecurity::close);
+        securities.clear();
         metrics.close();
         idle.close();
     }

@@ -54,9 +54,13 @@ enum TrafficClass {
                 : 0;
     }
 
-    /** Any client of the inter-broker listener is trusted, as with the controller's requests themselves. */
-    static boolean isFromBroker(boolean interBrokerListener, ApiKeys key, String clientId) {
-        if (!interBrokerListener || key == ApiKeys.PRODUCE) {
+    /**
+     * The client id grants nothing. It only leaves out the ordinary clients that share a principal or a listener with the brokers.
+     *
+     * @param brokerLogin see {@link BrokerLogins}
+     */
+    static boolean isFromBroker(boolean brokerLogin, ApiKeys key, String clientId) {
+        if (!brokerLogin || key == ApiKeys.PRODUCE) {
             return false;
         }
         return key.clusterAction

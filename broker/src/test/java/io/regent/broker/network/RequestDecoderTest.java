@@ -17,6 +17,7 @@ import java.util.function.IntFunction;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -25,14 +26,21 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.ByteUtils;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RequestDecoderTest {
     private static final InetSocketAddress PEER = new InetSocketAddress(InetAddress.getLoopbackAddress(), 4711);
 
     private final RequestDecoder decoder =
-            new RequestDecoder("id-0", PEER, new ListenerName("INTERNAL"), true, KafkaPrincipal.ANONYMOUS);
+            new RequestDecoder("id-0", PEER, new ListenerName("INTERNAL"), SecurityProtocol.PLAINTEXT, login -> true);
+
+    @BeforeEach
+    void logIn() {
+        decoder.loggedIn(KafkaPrincipal.ANONYMOUS, ClientInformation.EMPTY);
+    }
 
     /** A header that is often valid, followed by a body that hardly ever is. */
     static byte[] randomFrame(Random random) {

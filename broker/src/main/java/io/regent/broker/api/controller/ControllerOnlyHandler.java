@@ -5,6 +5,7 @@ import io.regent.broker.network.RequestHandler;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /**
  * Serves requests on a controller-only node. Such a node gets no metadata while another node is the active controller,
@@ -23,5 +24,10 @@ public record ControllerOnlyHandler(RequestHandler inner, LocalController contro
         } else {
             request.disconnect("this node has the controller role only, and is not the active controller");
         }
+    }
+
+    @Override
+    public ApiVersionsResponse apiVersions() {
+        return inner.apiVersions();
     }
 }

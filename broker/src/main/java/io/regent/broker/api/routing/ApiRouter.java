@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /**
  * Checks the {@link Rule} of each request, and passes it to the handler registered for its api key.
@@ -28,6 +29,11 @@ public final class ApiRouter implements RequestHandler {
     /** The api keys with a handler, which are the advertised ones. */
     public Set<ApiKeys> served() {
         return Set.copyOf(handlers.keySet());
+    }
+
+    @Override
+    public ApiVersionsResponse apiVersions() {
+        return RequestHandler.versionsOf(handlers.keySet());
     }
 
     /** A request whose api key has no handler closes the connection, as Kafka does with keys it has not enabled. */

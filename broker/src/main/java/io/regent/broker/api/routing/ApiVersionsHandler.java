@@ -2,20 +2,16 @@ package io.regent.broker.api.routing;
 
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.feature.Features;
-import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /**
  * Serves ApiVersions: lists the stable versions of the api keys that have a handler.
  *
- * <p>Immutable; any thread may call it. It lists no features (KIP-584), since only KRaft clusters have them.
+ * <p>Immutable; any thread may call it.
  */
 final class ApiVersionsHandler implements RequestHandler {
     private final Set<ApiKeys> served;
@@ -34,23 +30,7 @@ final class ApiVersionsHandler implements RequestHandler {
             String reason = "client software name or version is empty or has characters that are not allowed";
             request.reply(body.getErrorResponse(new InvalidRequestException(reason)));
         } else {
-            request.reply(versions());
+            request.reply(RequestHandler.versionsOf(served));
         }
-    }
-
-    private ApiVersionsResponse versions() {
-        ApiVersionCollection versions = new ApiVersionCollection();
-        for (ApiKeys key : ApiKeys.values()) {
-            if (served.contains(key)) {
-                key.toApiVersion(false).ifPresent(versions::add);
-            }
-        }
-        return new ApiVersionsResponse.Builder()
-                .setApiVersions(versions)
-                .setSupportedFeatures(Features.emptySupportedFeatures())
-                .setFinalizedFeatures(Map.of())
-                .setFinalizedFeaturesEpoch(ApiVersionsResponse.UNKNOWN_FINALIZED_FEATURES_EPOCH)
-                .setZkMigrationEnabled(false)
-                .build();
     }
 }

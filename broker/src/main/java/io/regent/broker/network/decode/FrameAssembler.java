@@ -25,7 +25,9 @@ public final class FrameAssembler {
     /** A client that writes a small request field by field needs fewer. */
     private static final int MAX_TINY_PIECES = 16;
 
+    private final int minFrameBytes;
     private final int maxFrameBytes;
+    private final String limitKey;
     private final List<ByteBuf> blocks = new ArrayList<>();
     private int sizeBytesSeen;
     private int size;
@@ -34,7 +36,18 @@ public final class FrameAssembler {
     private int tinyPieces;
 
     public FrameAssembler(int maxFrameBytes) {
+        this(1, maxFrameBytes, "socket.request.max.bytes");
+    }
+
+    private FrameAssembler(int minFrameBytes, int maxFrameBytes, String limitKey) {
+        this.minFrameBytes = minFrameBytes;
         this.maxFrameBytes = maxFrameBytes;
+        this.limitKey = limitKey;
+    }
+
+    /** For the frames of a SASL login, whose tokens may be empty. */
+    public static FrameAssembler ofLogin(int maxFrameBytes) {
+        return new FrameAssembler(0, maxFrameBytes, "sasl.server.max.receive.size");
     }
 
     /**
@@ -127,12 +140,12 @@ public final class FrameAssembler {
         if (sizeBytesSeen < SIZE_BYTES) {
             return false;
         }
-        if (size <= 0) {
+        if (size < minFrameBytes) {
             throw new InvalidReceiveException("invalid frame size " + size);
         }
         if (size > maxFrameBytes) {
             throw new InvalidReceiveException(
-                    "a frame of " + size + " bytes exceeds socket.request.max.bytes=" + maxFrameBytes);
+                    "a frame of " + size + " bytes exceeds " + limitKey + "=" + maxFrameBytes);
         }
         return true;
     }

@@ -41,6 +41,9 @@ public final class RequestSanityCheck {
     /** A Produce may have more if they hold records: a topic and a partition with the smallest batch take twice this. */
     private static final int BYTES_PER_PRODUCE_ENTRY = 32;
 
+    /** The requests of a login have no lists, so this bounds the bytes of their tagged fields. */
+    private static final int MAX_LOGIN_ENTRIES = 256;
+
     /** Entries are counted in these parts. */
     private static final int PARTS_PER_ENTRY = 16;
 
@@ -58,11 +61,11 @@ public final class RequestSanityCheck {
     private final long maxEntries;
     private long parts;
 
-    private RequestSanityCheck(ApiKeys key, ByteBuffer in, long heapBytes) {
+    private RequestSanityCheck(ApiKeys key, ByteBuffer in, long maxEntries) {
         this.in = in;
         this.namedLists = NamedLists.of(key);
         long ofProduce = Math.max(MAX_EMPTY_PRODUCE_ENTRIES, in.remaining() / BYTES_PER_PRODUCE_ENTRY);
-        this.maxEntries = Math.min(maxEntries(heapBytes), key == ApiKeys.PRODUCE ? ofProduce : Integer.MAX_VALUE);
+        this.maxEntries = Math.min(maxEntries, key == ApiKeys.PRODUCE ? ofProduce : Integer.MAX_VALUE);
     }
 
     /** How many entries the lists of one request may have. */
@@ -103,22 +106,33 @@ public final class RequestSanityCheck {
     /**
      * Checks the lists of a body. The controller's requests are as large as the cluster, and pass.
      *
+     * @param ofBroker whether the connection may be a broker's
      * @param heapBytes the limit of the heap
      * @return how many entries they have; 0 where they need not be counted
      * @throws RuntimeException when there are too many, their names cause too many hash collisions, or they cannot be read
      */
-    public static int checkBody(RequestHeader header, boolean interBrokerListener, ByteBuffer body, long heapBytes) {
+    public static int checkBody(RequestHeader header, boolean ofBroker, ByteBuffer body, long heapBytes) {
         ApiKeys key = header.apiKey();
         boolean harmless = NamedLists.of(key).isEmpty()
-                ? body.remaining() < CHECKED_FROM_BYTES || (key.clusterAction && interBrokerListener)
+                ? body.remaining() < CHECKED_FROM_BYTES || (key.clusterAction && ofBroker)
                 : body.remaining() < NamedLists.MAX_REPEATS;
-        if (harmless || (key == ApiKeys.API_VERSIONS && !key.isVersionSupported(header.apiVersion()))) {
+        return harmless ? 0 : countEntries(header, body, maxEntries(heapBytes));
+    }
+
+    /** As {@link #checkBody}, for the requests before a login. */
+    static void checkLoginBody(RequestHeader header, ByteBuffer body) {
+        var unused = countEntries(header, body, MAX_LOGIN_ENTRIES);
+    }
+
+    private static int countEntries(RequestHeader header, ByteBuffer body, long maxEntries) {
+        ApiKeys key = header.apiKey();
+        if (key == ApiKeys.API_VERSIONS && !key.isVersionSupported(header.apiVersion())) {
             return 0;
         }
         if (!key.isVersionSupported(header.apiVersion())) {
             throw new InvalidRequestException(key.name + " has no version " + header.apiVersion());
         }
-        RequestSanityCheck check = new RequestSanityCheck(key, body.duplicate(), heapBytes);
+        RequestSanityCheck check = new RequestSanityCheck(key, body.duplicate(), maxEntries);
         var unused = check.structure(key.messageType.requestSchemas()[header.apiVersion()], 0);
         // The parser may read on beyond the stated size of a tagged field.
         check.count(check.in.remaining(), PARTS_PER_ENTRY);

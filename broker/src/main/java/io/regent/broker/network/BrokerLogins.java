@@ -1,0 +1,25 @@
+package io.regent.broker.network;
+
+import io.regent.broker.network.login.SecuritySettings;
+import java.util.Optional;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/** Decides, once for each login, whether a connection may be a broker's. Only then can its requests use what is reserved for brokers. */
+record BrokerLogins(SecuritySettings listener, Optional<Authorizer> authorizer) {
+
+    /** Without an authorizer, whoever the inter-broker listener admits may send a controller's requests anyway. */
+    boolean includes(AuthorizableRequestContext login) {
+        if (!listener.interBroker()) {
+            return false;
+        }
+        if (authorizer.isPresent()) {
+            return new Access(authorizer, login).unaudited().allowsOnCluster(AclOperation.CLUSTER_ACTION);
+        }
+        KafkaPrincipal principal = login.principal();
+        return !listener.identifiesClients()
+                || !(principal.equals(KafkaPrincipal.ANONYMOUS) || principal.tokenAuthenticated());
+    }
+}

@@ -1,0 +1,370 @@
+package io.regent.broker.network.login;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.regent.broker.network.decode.FrameAssembler;
+import io.regent.broker.network.decode.LoginFrames;
+import io.regent.broker.security.sasl.ServerExchange;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.InvalidReceiveException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.SslAuthenticationContext;
+
+/**
+ * Takes one connection through the TLS handshake, the SASL login and re-authentications, and closes it if one fails or takes too long.
+ *
+ * <p>It stands in the pipeline in front of TLS, where it sees every byte. Its state is confined to the event loop. What computes much or
+ * may block runs as a step on the listener's login threads, one step at a time, and the socket is not read meanwhile.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel, and so does the deadline.
+final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingLogins.Holder {
+    private static final byte[] NOTHING = new byte[0];
+    private static final String TLS_WITHOUT_RENEGOTIATION = "TLSv1.3";
+
+    private enum State {
+        TLS_HANDSHAKE,
+        /** SASL, or on an SSL listener the naming of the principal. */
+        AUTHENTICATING,
+        COMPLETE,
+        /** Refused or closed. */
+        ENDED
+    }
+
+    private final ListenerSecurity listener;
+    private final SocketChannel channel;
+    private final InetAddress local;
+    private final InetSocketAddress peer;
+    private final String connectionId;
+    private final Owner owner;
+    private final FrameAssembler assembler;
+
+    private ChannelHandlerContext context;
+    private State state = State.AUTHENTICATING;
+    private boolean reauthenticating;
+    private long beganNs;
+    private long receivedBytes;
+    private Future<?> deadline;
+    /** Null unless a step is queued or running. */
+    private Runnable step;
+    /** What waits for the end of {@link #step}; null if nothing does. */
+    private Callable<Runnable> nextStep;
+
+    private Optional<SSLSession> tlsSession = Optional.empty();
+    // A running step owns these two. The exchange is null until the first frame.
+    private LoginFrames frames = new LoginFrames();
+    private ServerExchange exchange;
+
+    SecuredLogin(ListenerSecurity listener, SocketChannel channel, String connectionId, Owner owner) {
+        this.listener = listener;
+        this.channel = channel;
+        this.local = channel.localAddress().getAddress();
+        this.peer = channel.remoteAddress();
+        this.connectionId = connectionId;
+        this.owner = owner;
+        this.assembler = FrameAssembler.ofLogin(listener.settings.maxFrameBytes());
+    }
+
+    /** The handler that must follow this one in the pipeline. */
+    SslHandler handshakeWith(SSLEngine engine) {
+        state = State.TLS_HANDSHAKE;
+        SslHandler tls = new SslHandler(engine, this::runTlsTask);
+        tls.setHandshakeTimeoutMillis(0);
+        tls.handshakeFuture().addListener(done -> {
+            if (done.isSuccess()) {
+                handshakeCompleted(engine.getSession());
+            } else if (done.cause() instanceof SSLException failure && state != State.ENDED) {
+                // The handler sends the alert and closes.
+                fail(FailureLog.reasonOf(failure));
+            }
+        });
+        return tls;
+    }
+
+    private void runTlsTask(Runnable task) {
+        if (tlsSession
+                .filter(session -> !session.getProtocol().equals(TLS_WITHOUT_RENEGOTIATION))
+                .isPresent()) {
+            abort("TLS renegotiation is not supported");
+            return;
+        }
+        run(() -> {
+            task.run();
+            return () -> {};
+        });
+    }
+
+    private void handshakeCompleted(SSLSession session) {
+        if (state != State.TLS_HANDSHAKE) {
+            return;
+        }
+        state = State.AUTHENTICATING;
+        tlsSession = Optional.of(session);
+        if (listener.sasl.isEmpty()) {
+            run(() -> {
+                String name = listener.settings.listener().value();
+                owner.loggedIn(
+                        listener.principals.of(new SslAuthenticationContext(session, peer.getAddress(), name)),
+                        ClientInformation.EMPTY);
+                return this::complete;
+            });
+        }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        begin();
+        channel.closeFuture().addListener(closed -> release());
+    }
+
+    private void begin() {
+        long timeoutMs = listener.settings.loginTimeoutMs();
+        beganNs = System.nanoTime();
+        receivedBytes = 0;
+        deadline = context.executor()
+                .schedule(
+                        () -> abort("it did not complete within regent.login.timeout.ms=" + timeoutMs),
+                        timeoutMs,
+                        TimeUnit.MILLISECONDS);
+        listener.pending.hold(this, 0);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (state != State.COMPLETE && channel.isOpen()) {
+            receivedBytes += ((ByteBuf) message).readableBytes();
+            listener.pending.hold(this, receivedBytes);
+        }
+        ctx.fireChannelRead(message);
+    }
+
+    /** The TLS handler asks for more whenever a read has yielded nothing, which would spin while the connection must not read. */
+    @Override
+    public void read(ChannelHandlerContext ctx) {
+        if (channel.config().isAutoRead()) {
+            ctx.read();
+        }
+    }
+
+    @Override
+    public boolean isComplete() {
+        return state == State.COMPLETE;
+    }
+
+    @Override
+    public boolean isBusy() {
+        return step != null || state == State.ENDED;
+    }
+
+    @Override
+    public boolean take(ByteBuf received) {
+        if (isBusy() || state != State.AUTHENTICATING) {
+            return false;
+        }
+        try {
+            ByteBuffer frame = assembler.next(received);
+            if (frame != null) {
+                run(() -> saslStep(frame, () -> exchange.receive(withSize(frame))));
+            }
+        } catch (InvalidReceiveException e) {
+            refuse(e.getMessage(), NOTHING);
+        }
+        return true;
+    }
+
+    private static ByteBuffer withSize(ByteBuffer frame) {
+        return ByteBuffer.allocate(Integer.BYTES + frame.remaining())
+                .putInt(frame.remaining())
+                .put(frame)
+                .flip();
+    }
+
+    @Override
+    public boolean intercepts(ByteBuffer frame) {
+        if (exchange == null) {
+            return false;
+        }
+        long nowNs = System.nanoTime();
+        boolean handshake =
+                frame.remaining() >= Short.BYTES && frame.getShort(frame.position()) == ApiKeys.SASL_HANDSHAKE.id;
+        if (handshake && exchange.acceptsReauthentication(nowNs)) {
+            state = State.AUTHENTICATING;
+            reauthenticating = true;
+            frames = new LoginFrames();
+            begin();
+            run(() -> saslStep(frame, () -> exchange.reauthenticate(frame, nowNs)));
+            return true;
+        }
+        if (exchange.hasExpired(nowNs)) {
+            listener.metrics.expired();
+            throw new InvalidRequestException("its SASL session has expired, and the client did not re-authenticate");
+        }
+        return false;
+    }
+
+    /** On a login thread. Returns what follows on the event loop. */
+    private Runnable saslStep(ByteBuffer frame, Callable<byte[]> authenticator) throws Exception {
+        frames.check(frame);
+        if (exchange == null) {
+            exchange = listener.sasl.orElseThrow().open(connectionId, local, peer, tlsSession);
+        }
+        byte[] response;
+        try {
+            response = authenticator.call();
+        } catch (AuthenticationException e) {
+            byte[] refusal = exchange.refusal();
+            return () -> refuse(FailureLog.reasonOf(e), refusal);
+        }
+        if (!exchange.isReady()) {
+            return () -> send(response);
+        }
+        owner.loggedIn(exchange.principal(), exchange.client());
+        return () -> {
+            complete();
+            send(response);
+        };
+    }
+
+    private void send(byte[] bytes) {
+        if (bytes.length > 0) {
+            channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));
+        }
+    }
+
+    /** Runs the work on a login thread, and then its result on the event loop. */
+    private void run(Callable<Runnable> work) {
+        if (state == State.ENDED) {
+            return;
+        }
+        if (step != null) {
+            // The TLS handler continues by itself after its task, possibly before that step has ended here.
+            nextStep = work;
+            return;
+        }
+        step = () -> {
+            Runnable outcome = outcomeOf(work);
+            onEventLoop(() -> stepEnded(outcome));
+        };
+        try {
+            listener.threads.execute(step);
+        } catch (RejectedExecutionException listenerClosed) {
+            step = null;
+            context.close();
+        }
+    }
+
+    private Runnable outcomeOf(Callable<Runnable> work) {
+        try {
+            return work.call();
+        } catch (Throwable e) {
+            // Errors too: a long name overflows the stack in Kafka's regular expressions.
+            return () -> refuse(FailureLog.reasonOf(e), NOTHING);
+        }
+    }
+
+    private void stepEnded(Runnable outcome) {
+        Callable<Runnable> next = nextStep;
+        step = null;
+        nextStep = null;
+        if (state == State.ENDED) {
+            closeExchange();
+            return;
+        }
+        outcome.run();
+        if (next != null) {
+            run(next);
+        }
+        if (!isBusy()) {
+            owner.loginContinues();
+        }
+    }
+
+    private void complete() {
+        state = State.COMPLETE;
+        deadline.cancel(false);
+        listener.pending.release(this);
+        if (reauthenticating) {
+            listener.metrics.reauthenticated(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs));
+        } else {
+            listener.metrics.authenticated(exchange != null && exchange.clientCanReauthenticate());
+        }
+    }
+
+    /** The delay slows down the guessing of passwords. */
+    private void refuse(String reason, byte[] response) {
+        fail(reason);
+        context.executor()
+                .schedule(
+                        () -> channel.writeAndFlush(Unpooled.wrappedBuffer(response))
+                                .addListener(ChannelFutureListener.CLOSE),
+                        listener.settings.failureDelayMs(),
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** Closes without a word, so that a peer that does not read cannot delay it. */
+    private void abort(String reason) {
+        if (state != State.ENDED) {
+            fail(reason);
+        }
+        context.close();
+    }
+
+    private void fail(String reason) {
+        state = State.ENDED;
+        listener.metrics.failed(reauthenticating);
+        listener.failures.report(peer, reason, System.nanoTime());
+    }
+
+    @Override
+    public void evict() {
+        onEventLoop(() -> {
+            if (state != State.COMPLETE) {
+                abort("the connections that have not logged in take too much memory");
+            }
+        });
+    }
+
+    private void release() {
+        state = State.ENDED;
+        deadline.cancel(false);
+        listener.pending.release(this);
+        assembler.discard();
+        if (step == null || listener.threads.remove(step)) {
+            step = null;
+            closeExchange();
+        }
+    }
+
+    private void closeExchange() {
+        if (exchange != null) {
+            exchange.close();
+            exchange = null;
+        }
+    }
+
+    private void onEventLoop(Runnable task) {
+        try {
+            context.executor().execute(task);
+        } catch (RejectedExecutionException ignored) {
+            // The network thread has stopped, and has closed its connections.
+        }
+    }
+}

@@ -46,6 +46,32 @@ class DrillIT {
         killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000));
     }
 
+    @Tag("long")
+    @Test
+    void aSecuredClusterLosesNothingInAKillOrACutByProxiesAndItsReportsSaySo(@TempDir Path directory) throws Exception {
+        Path plan =
+                Files.writeString(directory.resolve("secure.drill"), "--secure --pause 1 --expect 60000\nkill\ncut");
+        Path json = directory.resolve("figures.json");
+        Path html = directory.resolve("report.html");
+        NodeArguments.use();
+        String report = PeerProcess.run(
+                        RegentJvm.command(
+                                List.of("-Xmx512m", "-Dregent.no.namespaces=true"),
+                                "drill",
+                                "--plan=" + plan,
+                                "--json=" + json,
+                                "--html=" + html),
+                        "")
+                .succeeded();
+
+        assertThat(report).contains("Nothing acknowledged was lost.");
+        assertThat(Files.readString(json)).contains("\"secured\" : true");
+        assertThat(List.of(report, Files.readString(json), Files.readString(html)))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("secured by SASL_SSL with SCRAM-SHA-512")
+                        .doesNotContain("LoginModule"));
+    }
+
     /** The system's message for a refused connection depends on the locale; {@code .ci/run} installs this one. */
     @Test
     void aDeathIsDetectedLongBeforeTheSessionEndsOnAGermanSystemToo(@TempDir Path directory) throws Exception {

@@ -15,6 +15,14 @@ final class KafkaJs {
 
     /** Returns a copy of the script, in a place where it finds kafkajs. */
     static Path install(String script) throws IOException, InterruptedException {
+        return Files.copy(
+                Path.of("src", "test", "resources", script),
+                modules(script).resolve(script),
+                StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Returns a directory whose {@code node_modules} has kafkajs. */
+    static Path modules(String script) throws IOException, InterruptedException {
         Programs.require("node");
         Programs.require("npm");
         // One for each script: two JVMs run tests side by side.
@@ -31,9 +39,6 @@ final class KafkaJs {
                         "kafkajs@2.2.4"),
                 "");
         assumeTrue(installed.exitCode() == 0, "kafkajs cannot be installed: " + installed.output());
-        return Files.copy(
-                Path.of("src", "test", "resources", script),
-                modules.resolve(script),
-                StandardCopyOption.REPLACE_EXISTING);
+        return modules;
     }
 }

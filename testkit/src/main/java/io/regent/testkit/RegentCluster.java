@@ -2,11 +2,15 @@ package io.regent.testkit;
 
 import io.regent.testkit.internal.ClusterPlan;
 import io.regent.testkit.internal.RunningCluster;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 
 /**
  * A cluster of Regent's brokers over a ZooKeeper, all in this JVM.
@@ -37,9 +41,16 @@ public final class RegentCluster implements AutoCloseable {
 
     /** Describes the cluster to start. Not thread-safe. It can start several clusters, one after another. */
     public static final class Builder {
+        /** Such a name needs no escapes in a JAAS entry or a znode's path. */
+        private static final Pattern USER_NAME = Pattern.compile("\\w[\\w.-]*");
+
+        private static final Set<String> SUPER_USERS = Set.of("admin", "broker");
+
         private final Map<String, String> properties = new LinkedHashMap<>();
         private int brokers = 3;
         private Optional<String> zookeeperConnect = Optional.empty();
+
+        private Optional<Set<String>> users = Optional.empty();
 
         private Builder() {}
 
@@ -78,6 +89,27 @@ public final class RegentCluster implements AutoCloseable {
         }
 
         /**
+         * Secures the brokers: TLS, logins by SCRAM-SHA-512, and ACLs. The super user {@code admin} always exists. Clients connect
+         * with {@link RegentCluster#clientProperties}.
+         *
+         * @param names further users, who may do nothing until the admin creates ACLs for them
+         * @throws IllegalArgumentException if a name is {@code admin} or {@code broker}, or has other characters than ASCII letters,
+         *     digits and {@code _.-}
+         */
+        public Builder secure(String... names) {
+            for (String name : names) {
+                if (SUPER_USERS.contains(name)) {
+                    throw new IllegalArgumentException("the cluster has the super user " + name + " already");
+                }
+                if (!USER_NAME.matcher(name).matches()) {
+                    throw new IllegalArgumentException("a user's name must match " + USER_NAME + ", not: " + name);
+                }
+            }
+            users = Optional.of(Set.copyOf(List.of(names)));
+            return this;
+        }
+
+        /**
          * Starts the cluster. When this returns, every broker knows all others, so that a topic with a replica on each can be created
          * and written at once.
          *
@@ -86,7 +118,8 @@ public final class RegentCluster implements AutoCloseable {
          *     left of the cluster in either case.
          */
         public RegentCluster start() {
-            return new RegentCluster(BrokerClasses.start(new ClusterPlan(brokers, properties, zookeeperConnect)));
+            return new RegentCluster(
+                    BrokerClasses.start(new ClusterPlan(brokers, properties, zookeeperConnect, users)));
         }
     }
 
@@ -97,6 +130,30 @@ public final class RegentCluster implements AutoCloseable {
     /** The addresses of all brokers for clients, those that are down included: {@code host:port,host:port,...}. */
     public String bootstrapServers() {
         return running().bootstrapServers();
+    }
+
+    /**
+     * What Kafka's Java clients need to connect, in a new map to which the caller may add: {@code bootstrap.servers}, and on a
+     * secured cluster the TLS settings and the login of {@code admin}.
+     */
+    public Map<String, Object> clientProperties() {
+        return clientProperties(Optional.empty());
+    }
+
+    /**
+     * As {@link #clientProperties()}, with the login of one of the users of {@link Builder#secure}.
+     *
+     * @throws IllegalArgumentException if there is no such user
+     * @throws IllegalStateException if the cluster is not secured
+     */
+    public Map<String, Object> clientProperties(String user) {
+        return clientProperties(Optional.of(user));
+    }
+
+    private Map<String, Object> clientProperties(Optional<String> user) {
+        Map<String, Object> properties = new HashMap<>(running().clientSettings(user));
+        properties.put("bootstrap.servers", bootstrapServers());
+        return properties;
     }
 
     /** The cluster's ZooKeeper, as in {@code zookeeper.connect}. */

@@ -1,6 +1,8 @@
 package io.regent.cli.cluster;
 
 import io.regent.broker.RegentConfigs;
+import io.regent.broker.security.local.LocalSecurity;
+import io.regent.broker.security.local.PrivateFiles;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.FreePorts;
 import java.io.IOException;
@@ -38,6 +40,8 @@ public record ClusterFiles(Path directory) {
     private static final int INTERNAL_REPLICATION = 3;
 
     private static final String STATE = "cluster.properties";
+    static final String SECURITY = "security";
+
     private static final Pattern NODE_DIRECTORY = Pattern.compile("broker-\\d{1,9}|zookeeper(-[1-9]\\d?)?");
 
     /**
@@ -58,6 +62,32 @@ public record ClusterFiles(Path directory) {
     /** Locked by the command that changes the cluster. */
     Path lock() {
         return directory.resolve("cluster.lock");
+    }
+
+    /** The certificate, the passwords and the clients' files of a secured cluster. */
+    Path securityDirectory() {
+        return directory.resolve(SECURITY);
+    }
+
+    /** Empty unless the cluster is secured. */
+    public Optional<LocalSecurity> security() {
+        try {
+            return LocalSecurity.open(securityDirectory());
+        } catch (IOException | IllegalArgumentException e) {
+            throw new CommandFailure("cannot read the secrets in " + securityDirectory() + ": " + e.getMessage(), e);
+        }
+    }
+
+    boolean isSecured() {
+        return LocalSecurity.existsIn(securityDirectory());
+    }
+
+    /** The JAAS file of the cluster that has this properties file of a node; empty unless it is secured. */
+    public static Optional<Path> jaasFileFor(Path properties) {
+        return Optional.ofNullable(properties.toAbsolutePath().getParent().getParent())
+                .filter(directory -> LocalSecurity.existsIn(directory.resolve(SECURITY)))
+                .flatMap(directory -> new ClusterFiles(directory).security())
+                .map(LocalSecurity::jaasFile);
     }
 
     private Path of(NodeName node) {
@@ -202,8 +232,12 @@ public record ClusterFiles(Path directory) {
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put("tickTime", "2000");
         properties.put("dataDir", of(server).resolve("data").toString());
-        properties.put("clientPort", Integer.toString(state.portOf(server)));
-        properties.put("clientPortAddress", state.hostOf(server));
+        String host = state.hostOf(server);
+        int port = state.portOf(server);
+        properties.putAll(security()
+                .map(security -> security.zooKeeperServerSettings(host, port))
+                .orElseGet(
+                        () -> new TreeMap<>(Map.of("clientPort", Integer.toString(port), "clientPortAddress", host))));
         properties.put("maxClientCnxns", "0");
         properties.put("maxCnxns", "0");
         properties.put("admin.enableServer", "false");
@@ -216,6 +250,10 @@ public record ClusterFiles(Path directory) {
         properties.put("listeners", listener(state, id));
         properties.put("zookeeper.connect", state.zooKeeperConnect());
         properties.putAll(commonProperties(state, id));
+        security().ifPresent(security -> {
+            properties.putAll(security.brokerSettings());
+            properties.putAll(security.zooKeeperClientSettings());
+        });
         return properties;
     }
 
@@ -239,8 +277,8 @@ public record ClusterFiles(Path directory) {
         return properties;
     }
 
-    private static String listener(ClusterState state, int id) {
-        return "PLAINTEXT://" + state.addressOf(NodeName.broker(id));
+    private String listener(ClusterState state, int id) {
+        return (isSecured() ? LocalSecurity.PROTOCOL : "PLAINTEXT") + "://" + state.addressOf(NodeName.broker(id));
     }
 
     private Map<String, String> commonProperties(ClusterState state, int id) {
@@ -261,16 +299,23 @@ public record ClusterFiles(Path directory) {
     }
 
     private void write(NodeName node, Map<String, String> properties) {
-        String text = properties.entrySet().stream()
-                .map(entry -> escaped(entry.getKey()).replaceAll("[ :=#!]", "\\\\$0") + "=" + escaped(entry.getValue())
-                        + "\n")
-                .collect(Collectors.joining());
         try {
             Files.createDirectories(of(node));
-            Files.writeString(properties(node), text);
+            if (properties.keySet().stream().anyMatch(SettingChanges::isSecret)) {
+                PrivateFiles.write(properties(node), propertiesText(properties));
+            } else {
+                Files.writeString(properties(node), propertiesText(properties));
+            }
         } catch (IOException e) {
             throw new CommandFailure("cannot write " + properties(node) + ": " + e.getMessage(), e);
         }
+    }
+
+    static String propertiesText(Map<String, String> properties) {
+        return properties.entrySet().stream()
+                .map(entry -> escaped(entry.getKey()).replaceAll("[ :=#!]", "\\\\$0") + "=" + escaped(entry.getValue())
+                        + "\n")
+                .collect(Collectors.joining());
     }
 
     /** In a properties file, backslashes, control characters and characters beyond ASCII need an escape. */
@@ -290,11 +335,14 @@ public record ClusterFiles(Path directory) {
                 .toList();
     }
 
-    /** Deletes the files of all nodes, former ones too, and the state, and then the directory if it is empty. */
+    /** Deletes the files of all nodes, former ones too, the secrets and the state, and then the directory if it is empty. */
     public void purge(ClusterState state) {
         try {
             for (NodeName node : nodesWithFiles(state)) {
                 Utils.delete(of(node).toFile());
+            }
+            if (isSecured()) {
+                Utils.delete(securityDirectory().toFile());
             }
             Files.deleteIfExists(directory.resolve(STATE + ClusterState.UNFINISHED));
             Files.deleteIfExists(state());

@@ -1,10 +1,12 @@
 package io.regent.cli.cluster;
 
+import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
 import io.regent.cli.node.RegentLauncher;
 import java.nio.file.Path;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -23,6 +25,9 @@ final class ClusterOptions {
                     "Where the cluster keeps its data, logs and state (default: ./data/cluster; in a source checkout, under its root).")
     private Path directory;
 
+    @Mixin
+    private CommandConfigOption commandConfig;
+
     ClusterFiles files() {
         return new ClusterFiles(directory == null ? Home.data().resolve("cluster") : directory);
     }
@@ -39,7 +44,7 @@ final class ClusterOptions {
     }
 
     LocalCluster of(ClusterFiles files, ClusterState state) {
-        return new LocalCluster(files, new RegentLauncher(), state);
+        return new LocalCluster(files, new RegentLauncher(), state, commandConfig.read());
     }
 
     /** The command line of a subcommand for the same cluster, to suggest to the user. */
@@ -49,7 +54,7 @@ final class ClusterOptions {
     }
 
     /** The word as a shell needs it. */
-    private static String quoted(String word) {
+    static String quoted(String word) {
         return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -3,6 +3,7 @@ package io.regent.cli.cluster;
 import io.regent.broker.RegentConfigs;
 import io.regent.cli.node.FreePorts;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -64,8 +65,18 @@ final class ClusterOverrides {
             // The cluster's directory was moved or copied, and the data with it.
             case "log.dirs" -> value.endsWith("/" + broker + "/data") && Files.isDirectory(files.logDir(broker, 1));
             case RegentConfigs.ADMIN_LISTENER_CONFIG -> isReplaceablePage(value, stored.portOf(broker));
+            case "ssl.keystore.location", "ssl.truststore.location", "zookeeper.ssl.truststore.location" ->
+                files.isSecured()
+                        && isInSecurityDirectory(
+                                value, files.brokerProperties(stored, id).get(key));
             default -> false;
         };
+    }
+
+    /** Whether the value names the generated file, in the place where the cluster's directory was before a move. */
+    private static boolean isInSecurityDirectory(String value, String generated) {
+        return value.endsWith(
+                "/" + ClusterFiles.SECURITY + "/" + Path.of(generated).getFileName());
     }
 
     /** A page at an unusual port keeps it while it is free. */

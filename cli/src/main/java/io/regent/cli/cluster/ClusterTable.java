@@ -29,7 +29,10 @@ final class ClusterTable {
         List<Integer> registered = List.of();
         String error = null;
         if (cluster.stateOf(NodeName.ZOOKEEPER) == ProcessState.RUNNING) {
-            try (ZooKeeperView view = ZooKeeperView.connect(cluster.zooKeeperConnect(), ZOOKEEPER_TIMEOUT_MS)) {
+            try (ZooKeeperView view = ZooKeeperView.connect(
+                    cluster.zooKeeperConnect(),
+                    ZOOKEEPER_TIMEOUT_MS,
+                    cluster.clientSettings().zooKeeper())) {
                 controller = view.controller();
                 registered = view.brokers();
             } catch (CommandFailure e) {
@@ -92,12 +95,18 @@ final class ClusterTable {
      * @param asTyped gives the command line of a subcommand
      */
     List<String> nextSteps(UnaryOperator<String> asTyped) {
-        return List.of(
-                "Try next:",
-                "  kcat -b " + cluster.bootstrap() + " -L",
+        List<String> lines = new ArrayList<>();
+        if (cluster.files().isSecured()) {
+            lines.addAll(new ClientFiles(cluster.files().securityDirectory()).usage(cluster.bootstrap()));
+            lines.add("Try next:");
+        } else {
+            lines.addAll(List.of("Try next:", "  kcat -b " + cluster.bootstrap() + " -L"));
+        }
+        lines.addAll(List.of(
                 "  " + asTyped.apply("kill") + " controller      # then: " + asTyped.apply("status"),
                 "  " + asTyped.apply("start") + " 1              # restart a killed broker",
                 "  " + asTyped.apply("kill") + " leader-of orders-0 --signal STOP",
-                "  " + asTyped.apply("down") + "                 # or down --purge, to delete its data");
+                "  " + asTyped.apply("down") + "                 # or down --purge, to delete its data"));
+        return lines;
     }
 }

@@ -98,7 +98,10 @@ final class KillCommand implements Runnable {
     }
 
     private static int read(LocalCluster cluster, ToIntFunction<ZooKeeperView> value) {
-        try (ZooKeeperView view = ZooKeeperView.connect(cluster.zooKeeperConnect(), ZOOKEEPER_TIMEOUT_MS)) {
+        try (ZooKeeperView view = ZooKeeperView.connect(
+                cluster.zooKeeperConnect(),
+                ZOOKEEPER_TIMEOUT_MS,
+                cluster.clientSettings().zooKeeper())) {
             return value.applyAsInt(view);
         }
     }

@@ -1,6 +1,9 @@
 package io.regent.cli.cluster;
 
 import io.regent.broker.RegentConfigs;
+import io.regent.broker.cluster.LocalUsers;
+import io.regent.broker.security.local.LocalSecurity;
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.NodeLauncher;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -38,9 +42,17 @@ public final class LocalCluster {
 
     private final ClusterFiles files;
     private final NodeLauncher launcher;
+    private final Optional<ClientSettings> givenSettings;
     private ClusterState state;
 
     public LocalCluster(ClusterFiles files, NodeLauncher launcher, ClusterState state) {
+        this(files, launcher, state, Optional.empty());
+    }
+
+    /** @param givenSettings replace the cluster's own {@link #clientSettings} */
+    LocalCluster(
+            ClusterFiles files, NodeLauncher launcher, ClusterState state, Optional<ClientSettings> givenSettings) {
+        this.givenSettings = givenSettings;
         this.files = files;
         this.launcher = launcher;
         this.state = state;
@@ -85,6 +97,43 @@ public final class LocalCluster {
     /** The {@code bootstrap.servers} of the cluster's clients. */
     public String bootstrap() {
         return String.join(",", brokers().stream().map(state::addressOf).toList());
+    }
+
+    /** How commands connect to the nodes: as the admin, if the cluster is secured. */
+    public ClientSettings clientSettings() {
+        return givenSettings
+                .or(() -> files.security().map(ClientFiles::adminSettings).map(ClientSettings::of))
+                .orElse(ClientSettings.NONE);
+    }
+
+    /** Makes the certificate and the passwords of a new cluster. The properties files that are written afterwards use them. */
+    public void secure() {
+        try {
+            LocalSecurity.create(
+                    files.securityDirectory(),
+                    List.of(ClientFiles.USER),
+                    state.hosts().values());
+        } catch (IOException e) {
+            throw new CommandFailure("cannot secure the cluster in " + files.directory() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Stores the users of a secured cluster in ZooKeeper, which must serve. Does nothing if they were stored before, so that later
+     * changes to passwords and ACLs remain.
+     */
+    public void registerUsers() {
+        files.security().ifPresent(security -> {
+            try (LocalUsers users =
+                    new LocalUsers(zooKeeperConnect(), clientSettings().zooKeeper())) {
+                if (!users.areRegistered()) {
+                    users.allowApplication(ClientFiles.USER);
+                    users.register(security);
+                }
+            } catch (IOException e) {
+                throw new CommandFailure("cannot store the cluster's users in ZooKeeper: " + e.getMessage(), e);
+            }
+        });
     }
 
     public ProcessState stateOf(NodeName node) {
@@ -267,12 +316,13 @@ public final class LocalCluster {
     }
 
     /**
-     * Writes the nodes' properties files.
+     * Writes the nodes' properties files, and the clients' files of a secured cluster.
      *
      * @param logDirs log directories of each broker
      * @param overrides returns the settings of a broker, by its id
      */
     public void writeProperties(int logDirs, IntFunction<Map<String, String>> overrides) {
         files.writeProperties(state, logDirs, overrides);
+        files.security().ifPresent(security -> new ClientFiles(files.securityDirectory()).write(security, bootstrap()));
     }
 }

@@ -1,12 +1,15 @@
 package io.regent.cli.cluster;
 
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.ZooKeeperProbe;
+import io.regent.controller.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
@@ -20,19 +23,25 @@ public final class Readiness {
 
     private final LocalCluster cluster;
     private final long timeoutMs;
+    private final ClientSettings settings;
+
+    private String lastError = "";
 
     public Readiness(LocalCluster cluster, long timeoutMs) {
         this.cluster = cluster;
         this.timeoutMs = timeoutMs;
+        this.settings = cluster.clientSettings();
     }
 
     /** Waits until all ZooKeeper servers respond. */
     public void awaitZooKeeper() {
+        ZkSecurity security = settings.zooKeeper();
         cluster.state()
                 .zooKeepers()
                 .forEach(server -> await(
                         server,
-                        () -> ZooKeeperProbe.serves(cluster.hostOf(server), cluster.portOf(server), PROBE_TIMEOUT_MS)));
+                        () -> ZooKeeperProbe.serves(
+                                cluster.hostOf(server), cluster.portOf(server), PROBE_TIMEOUT_MS, security)));
     }
 
     /** Waits until the metadata of each of these brokers has all of them and a controller. */
@@ -44,11 +53,17 @@ public final class Readiness {
 
     private boolean knowsTheCluster(NodeName broker, List<NodeName> expected) {
         try (BrokerProbe probe =
-                BrokerProbe.connect(cluster.hostOf(broker), cluster.portOf(broker), PROBE_TIMEOUT_MS)) {
+                BrokerProbe.connect(cluster.hostOf(broker), cluster.portOf(broker), settings, PROBE_TIMEOUT_MS)) {
             MetadataResponse metadata = probe.metadata(List.of());
+            lastError = "";
             return metadata.controller() != null
                     && expected.stream().allMatch(node -> metadata.brokersById().containsKey(node.brokerId()));
         } catch (IOException e) {
+            if (e.getCause() instanceof AuthenticationException) {
+                // A broker knows its users before it accepts connections, so waiting does not help.
+                throw new CommandFailure("cannot connect to " + broker.displayName() + ": " + e.getMessage(), e);
+            }
+            lastError = e.getMessage() == null ? "" : ": " + e.getMessage();
             return false;
         }
     }
@@ -62,8 +77,8 @@ public final class Readiness {
         while (!check.holds()) {
             cluster.requireAlive(node);
             if (System.nanoTime() > deadline) {
-                throw new CommandFailure(node.displayName() + " is not ready after " + timeoutMs / 1000 + " s (log: "
-                        + cluster.files().log(node) + ")");
+                throw new CommandFailure(node.displayName() + " is not ready after " + timeoutMs / 1000 + " s"
+                        + lastError + " (log: " + cluster.files().log(node) + ")");
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new CommandFailure("interrupted while waiting for " + node.displayName());

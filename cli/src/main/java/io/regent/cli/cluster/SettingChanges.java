@@ -58,7 +58,11 @@ final class SettingChanges {
         if (value == null) {
             return "its default";
         }
-        return SECRET.matcher(key).find() ? "[hidden]" : value.isEmpty() ? "\"\"" : value.replaceAll("\\p{Cntrl}", "?");
+        return isSecret(key) ? "[hidden]" : value.isEmpty() ? "\"\"" : value.replaceAll("\\p{Cntrl}", "?");
+    }
+
+    static boolean isSecret(String key) {
+        return SECRET.matcher(key).find();
     }
 
     private static <K> SortedSet<K> union(Map<K, ?> first, Map<K, ?> second) {

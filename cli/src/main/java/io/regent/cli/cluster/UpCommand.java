@@ -51,6 +51,12 @@ final class UpCommand implements Runnable {
     @Option(names = "--reset", paramLabel = "KEY", description = "Remove the override of this key; may be repeated.")
     private List<String> resets = new ArrayList<>();
 
+    @Option(
+            names = "--secure",
+            description = "Create the cluster with TLS, SCRAM logins and ACLs, and with TLS and a login for ZooKeeper."
+                    + " Writes the clients' files. A cluster that was created secured stays secured.")
+    private boolean secure;
+
     @Spec
     private CommandSpec spec;
 
@@ -59,6 +65,7 @@ final class UpCommand implements Runnable {
         PrintWriter out = spec.commandLine().getOut();
         try (ClusterLock lock = ClusterLock.take(options.files())) {
             Optional<LocalCluster> known = options.cluster();
+            checkSecurity(known.isPresent(), out);
             ClusterState wanted = layout(known.map(LocalCluster::state).orElse(DEFAULT));
             LocalCluster cluster = known.filter(UpCommand::hasRunningNode)
                     .map(running -> complete(running, wanted, out))
@@ -69,6 +76,20 @@ final class UpCommand implements Runnable {
             out.println();
             table.pages().forEach(out::println);
             table.nextSteps(options::asTyped).forEach(out::println);
+        }
+    }
+
+    /** A cluster is secured when it is created, or never: its znodes have ACLs from the start. */
+    private void checkSecurity(boolean exists, PrintWriter out) {
+        ClusterFiles files = options.files();
+        String remedy = "choose another --dir, or delete it with: " + options.asTyped("down") + " --purge";
+        if (secure && exists && !files.isSecured()) {
+            throw new CommandFailure("the cluster in " + files.directory()
+                    + " was created without --secure and cannot be secured afterwards; " + remedy);
+        }
+        if (!secure && files.isSecured()) {
+            out.println("The cluster in " + files.directory()
+                    + " was created with --secure and stays secured. For a plain one, " + remedy);
         }
     }
 
@@ -130,6 +151,10 @@ final class UpCommand implements Runnable {
         ClusterFiles files = options.files();
         LocalCluster cluster = options.of(files, wanted);
         cluster.requireFreePorts(cluster.nodes());
+        if (secure && !files.isSecured()) {
+            out.println("Making a certificate and passwords");
+            cluster.secure();
+        }
         ClusterOverrides kept =
                 stored.map(state -> ClusterOverrides.read(files, state, wanted)).orElse(ClusterOverrides.NONE);
         ClusterOverrides next = kept.with(overrides, resets);
@@ -172,6 +197,7 @@ final class UpCommand implements Runnable {
         Readiness readiness = new Readiness(cluster, ClusterOptions.START_TIMEOUT_MS);
         missing.stream().filter(node -> !node.isBroker()).forEach(cluster::start);
         readiness.awaitZooKeeper();
+        cluster.registerUsers();
         missing.stream().filter(NodeName::isBroker).forEach(cluster::start);
         readiness.awaitBrokers(cluster.brokers());
         out.printf("All nodes serve after %.1f s.%n", (System.nanoTime() - started) / 1e9);

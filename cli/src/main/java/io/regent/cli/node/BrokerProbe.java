@@ -1,9 +1,7 @@
 package io.regent.cli.node;
 
-import java.io.DataInputStream;
+import io.regent.cli.common.ClientSettings;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -35,39 +33,37 @@ public final class BrokerProbe implements AutoCloseable {
     private static final short API_VERSIONS_VERSION = 0;
     private static final short DESCRIBE_QUORUM_VERSION = 0;
 
-    /** Far more than any real Metadata response; a peer that does not speak Kafka's protocol yields larger lengths. */
-    private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
-
     private static final String CLIENT_ID = "regent-probe";
     private static final String QUORUM_TOPIC = "__cluster_metadata";
 
-    private final Socket socket;
-    private final DataInputStream in;
+    private final BrokerConnection connection;
     private int correlationId;
     private Boolean hasQuorum;
 
-    private BrokerProbe(Socket socket) throws IOException {
-        this.socket = socket;
-        this.in = new DataInputStream(socket.getInputStream());
+    private BrokerProbe(BrokerConnection connection) {
+        this.connection = connection;
     }
 
     /**
-     * Connects.
+     * Connects to a PLAINTEXT listener.
      *
      * @throws IOException when nothing listens there, or the connection takes too long
      */
-    @SuppressWarnings("AddressSelection") // Connects to the first address of the host name, as Kafka's clients do.
     public static BrokerProbe connect(String host, int port, int timeoutMs) throws IOException {
-        Socket socket = new Socket();
-        try {
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(timeoutMs);
-            socket.connect(new InetSocketAddress(host, port), timeoutMs);
-            return new BrokerProbe(socket);
-        } catch (IOException | RuntimeException e) {
-            socket.close();
-            throw e;
-        }
+        return connect(host, port, ClientSettings.NONE, timeoutMs);
+    }
+
+    /**
+     * Connects, and logs in if the settings say so. A login may take several times the timeout.
+     *
+     * @throws IOException when nothing listens there, the connection takes too long, or the handshake or the login fails
+     */
+    public static BrokerProbe connect(String host, int port, ClientSettings settings, int timeoutMs)
+            throws IOException {
+        return new BrokerProbe(
+                settings.isPlaintext()
+                        ? new PlainConnection(host, port, timeoutMs)
+                        : new SecureConnection(host, port, settings, timeoutMs));
     }
 
     /** The broker's metadata of the cluster and of these topics. Creates none of them. */
@@ -127,26 +123,21 @@ public final class BrokerProbe implements AutoCloseable {
     /** Sends a request and waits for its response. */
     public AbstractResponse send(ApiKeys key, short version, AbstractRequest request) throws IOException {
         RequestHeader header = new RequestHeader(key, version, CLIENT_ID, correlationId++);
-        ByteBuffer body = request.serializeWithHeader(header);
-        ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + body.remaining());
-        frame.putInt(body.remaining()).put(body);
-        socket.getOutputStream().write(frame.array());
-        int length = in.readInt();
-        if (length < 0 || length > MAX_RESPONSE_BYTES) {
-            throw new IOException(
-                    "invalid response size of " + length + " bytes: this is not a plaintext Kafka listener");
-        }
-        byte[] reply = new byte[length];
-        in.readFully(reply);
+        ByteBuffer response = connection.exchange(request.serializeWithHeader(header));
         try {
-            return AbstractResponse.parseResponse(ByteBuffer.wrap(reply), header);
+            return AbstractResponse.parseResponse(response, header);
         } catch (RuntimeException e) {
             throw new IOException("not a Kafka response: " + e.getMessage(), e);
         }
     }
 
+    /** Waits, without a limit, until the broker closes the connection or another thread closes the probe. */
+    public void awaitClose() {
+        connection.awaitClose();
+    }
+
     @Override
     public void close() throws IOException {
-        socket.close();
+        connection.close();
     }
 }

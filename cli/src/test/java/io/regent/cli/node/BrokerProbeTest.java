@@ -2,11 +2,13 @@ package io.regent.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.cli.common.ClientSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BrokerProbeTest {
@@ -30,6 +32,29 @@ class BrokerProbeTest {
         try (ServerSocket server = listen();
                 BrokerProbe probe = BrokerProbe.connect("127.0.0.1", server.getLocalPort(), SHORT_MS)) {
             assertThatThrownBy(() -> probe.metadata(List.of())).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aPlainProbeThatGetsATlsAlertSaysHowToConfigureTls() throws IOException {
+        try (ServerSocket server = listen()) {
+            Thread.ofVirtual().start(() -> answer(server, "\025\003\003\000\002\002P"));
+            try (BrokerProbe probe = BrokerProbe.connect("127.0.0.1", server.getLocalPort(), LONG_MS)) {
+                assertThatThrownBy(() -> probe.metadata(List.of()))
+                        .isInstanceOf(IOException.class)
+                        .hasMessageContainingAll("requires TLS", "--command-config");
+            }
+        }
+    }
+
+    @Test
+    void aTlsProbeWhoseHandshakeIsCutShortNamesItsProtocol() throws IOException {
+        ClientSettings tls = ClientSettings.of(Map.of("security.protocol", "SSL"));
+        try (ServerSocket server = listen()) {
+            Thread.ofVirtual().start(() -> answer(server, ""));
+            assertThatThrownBy(() -> BrokerProbe.connect("127.0.0.1", server.getLocalPort(), tls, LONG_MS))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("check that its listener uses SSL");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.regent.lab.compare;
 
+import io.regent.cli.common.ClientSettings;
+import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.load.DrillClients;
@@ -7,6 +9,7 @@ import io.regent.lab.drill.system.ExternalCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that add the user's cluster to the comparison. Filled by the command line; one thread. */
@@ -36,6 +39,9 @@ final class AgainstOptions {
             description = "ZooKeeper of that cluster, if any. Used to read the controller epoch.")
     private String zooKeeper;
 
+    @Mixin
+    private CommandConfigOption commandConfig;
+
     /**
      * The trial of the user's cluster, with the scenarios that it supports; empty without such a cluster.
      *
@@ -46,18 +52,28 @@ final class AgainstOptions {
             if (killCommand != null || restartCommand != null || zooKeeper != null) {
                 throw new CommandFailure("--kill-command, --restart-command and --zookeeper require --against");
             }
+            if (commandConfig.isGiven()) {
+                throw new CommandFailure(
+                        "--command-config requires --against; for secured temporary clusters use --secure");
+            }
             return Optional.empty();
         }
         if ((killCommand == null) != (restartCommand == null)) {
             throw new CommandFailure("--kill-command and --restart-command must be used together");
         }
-        ExternalCluster cluster = new ExternalCluster(bootstrap, killCommand, restartCommand, zooKeeper);
+        ExternalCluster cluster = new ExternalCluster(
+                bootstrap,
+                killCommand,
+                restartCommand,
+                zooKeeper,
+                commandConfig.read().orElse(ClientSettings.NONE));
         StoredMetadata metadata = MetadataReader.read(cluster, Optional.empty());
         if (zooKeeper != null && (metadata.isKRaft() || !metadata.controller().exists())) {
             throw new CommandFailure("--zookeeper " + zooKeeper + " has no controller of " + cluster.description());
         }
         List<Scenario> scenarios = killCommand == null ? List.of() : kills(wanted, metadata);
-        return Optional.of(new SystemTrial("Your cluster", election(metadata), () -> cluster, scenarios, rounds));
+        return Optional.of(
+                new SystemTrial("Your cluster", election(cluster, metadata), () -> cluster, scenarios, rounds));
     }
 
     /** The scenarios that need nothing but a kill command. */
@@ -78,12 +94,12 @@ final class AgainstOptions {
         return possible;
     }
 
-    private Election election(StoredMetadata metadata) {
+    private static Election election(ExternalCluster cluster, StoredMetadata metadata) {
         if (metadata.isKRaft()) {
             return Election.KRAFT;
         }
         Map<String, String> settings =
-                DrillClients.settingsOf(bootstrap, metadata.controller().brokerId());
+                DrillClients.settingsOf(cluster.clients(), metadata.controller().brokerId());
         return new FailureRules(settings, metadata.brokers().size()).isRegent() ? Election.REGENT : Election.ZOOKEEPER;
     }
 }

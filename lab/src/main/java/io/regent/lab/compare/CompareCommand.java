@@ -65,6 +65,9 @@ public final class CompareCommand implements Callable<Integer> {
             description = "Run only these drills: ${COMPLETION-CANDIDATES}.")
     private List<Scenario> drills = List.of(Scenario.values());
 
+    @Option(names = "--secure", description = SystemOptions.SECURE)
+    private boolean secure;
+
     @Mixin
     private SystemOptions systems;
 
@@ -117,13 +120,13 @@ public final class CompareCommand implements Callable<Integer> {
         attempt(missing, files::check);
         attempt(missing, () -> against.trial(scenarios, rounds).ifPresent(users::add));
         missing.addAll(Resources.ofThisMachine().missing());
-        for (SystemOptions.Name name : systems.names()) {
+        for (SystemOptions.Name name : systems.names(secure)) {
             // Nothing is downloaded for a comparison that cannot run.
             if (missing.isEmpty() || !systems.mayDownload(name)) {
                 attempt(
                         missing,
-                        () -> local.add(
-                                SystemTrial.local(systems.find(name, out), Election.of(name), scenarios, rounds)));
+                        () -> local.add(SystemTrial.local(
+                                systems.find(name, out), secure, Election.of(name), scenarios, rounds)));
             }
         }
         if (!missing.isEmpty()) {

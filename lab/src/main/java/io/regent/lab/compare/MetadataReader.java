@@ -6,6 +6,7 @@ import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
+import io.regent.lab.node.KafkaClients;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -25,11 +26,12 @@ final class MetadataReader {
 
     /** @throws CommandFailure when no broker responds, or ZooKeeper does not */
     static StoredMetadata read(ClusterUnderTest cluster, Optional<String> topic) {
-        StoredMetadata known = fromAnyBroker(cluster.bootstrap(), topic);
+        StoredMetadata known = fromAnyBroker(cluster.clients(), topic);
         if (known.isKRaft() || cluster.zooKeeper().isEmpty()) {
             return known;
         }
-        try (ZooKeeperView znodes = ZooKeeperView.connect(cluster.zooKeeper().get(), TIMEOUT_MS)) {
+        try (ZooKeeperView znodes = ZooKeeperView.connect(
+                cluster.zooKeeper().get(), TIMEOUT_MS, cluster.clientSettings().zooKeeper())) {
             List<Integer> epochs = IntStream.range(0, known.leaderEpochs().size())
                     .mapToObj(partition ->
                             znodes.stateOf(topic.orElseThrow(), partition).leaderEpoch())
@@ -38,19 +40,19 @@ final class MetadataReader {
         }
     }
 
-    private static StoredMetadata fromAnyBroker(String bootstrap, Optional<String> topic) {
-        List<BrokerAddress> brokers = Stream.of(bootstrap.split(",", -1))
+    private static StoredMetadata fromAnyBroker(KafkaClients clients, Optional<String> topic) {
+        List<BrokerAddress> brokers = Stream.of(clients.bootstrap().split(",", -1))
                 .map(address -> BrokerAddress.parse("--against", address.strip()))
                 .toList();
         String reason = "";
         for (BrokerAddress broker : brokers) {
-            try (BrokerProbe probe = BrokerProbe.connect(broker.host(), broker.port(), TIMEOUT_MS)) {
+            try (BrokerProbe probe = clients.probe(broker.host(), broker.port(), TIMEOUT_MS)) {
                 return from(probe, topic);
             } catch (IOException e) {
                 reason = Objects.requireNonNullElse(e.getMessage(), "the connection was closed");
             }
         }
-        throw new CommandFailure("no broker responds at " + bootstrap + ": " + reason);
+        throw new CommandFailure("no broker responds at " + clients.bootstrap() + ": " + reason);
     }
 
     private static StoredMetadata from(BrokerProbe probe, Optional<String> topic) throws IOException {

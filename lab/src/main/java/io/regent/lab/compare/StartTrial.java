@@ -2,6 +2,7 @@ package io.regent.lab.compare;
 
 import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.cluster.NodeName;
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.ProcessTable;
@@ -106,7 +107,7 @@ final class StartTrial {
 
     /** Creates the topic for the next start. */
     void createTopic(int withPartitions) {
-        try (Admin admin = new KafkaClients(cluster.bootstrap()).admin(Map.of())) {
+        try (Admin admin = new KafkaClients(cluster.bootstrap(), ClientSettings.NONE).admin(Map.of())) {
             NewTopic topic = new NewTopic(TOPIC, withPartitions, (short) 1);
             KafkaClients.await(admin.createTopics(List.of(topic)).all(), "create the topic " + TOPIC);
             partitions = withPartitions;

@@ -27,8 +27,6 @@ final class SystemTrial {
     static final int BROKERS = 3;
     static final Duration IDLE = Duration.ofSeconds(5);
 
-    private static final ClusterShape SHAPE = new ClusterShape(BROKERS, 1, 1, false, false, Map.of(), false);
-
     // The defaults of a drill, so that its figures can be compared with these.
     private static final int PARTITIONS = 12;
     private static final long RECOVERY_TIMEOUT_MS = 120_000;
@@ -54,8 +52,15 @@ final class SystemTrial {
     }
 
     /** On a cluster that it starts on this machine. */
-    static SystemTrial local(DrilledSystem system, Election election, List<Scenario> scenarios, int rounds) {
-        return new SystemTrial(system.name(), election, () -> system.start(SHAPE, line -> {}), scenarios, rounds);
+    static SystemTrial local(
+            DrilledSystem system, boolean secure, Election election, List<Scenario> scenarios, int rounds) {
+        ClusterShape shape = new ClusterShape(BROKERS, 1, 1, false, false, secure, Map.of(), false);
+        return new SystemTrial(
+                system.name() + (secure ? ", secured" : ""),
+                election,
+                () -> system.start(shape, line -> {}),
+                scenarios,
+                rounds);
     }
 
     /** Its start, and each round. The seconds are those of two cores; Apache Kafka's are mostly timeouts and starts. */

@@ -66,7 +66,7 @@ public final class Drill {
         this.workload = workload;
         this.plan = plan;
         this.view = view;
-        this.kafka = new DrillClients(cluster.bootstrap(), workload);
+        this.kafka = new DrillClients(cluster.clients(), workload);
         this.waiter = new ConditionWaiter(plan.timeoutMs(), this::tick);
     }
 
@@ -95,14 +95,16 @@ public final class Drill {
                 + workload.replicationFactor() + " replicas, min.insync.replicas " + workload.minInsyncReplicas()
                 + "; " + workload.recordsPerSecond() + " records/s with acks=all, idempotent");
         WriteLedger ledger = new WriteLedger(workload.partitions());
-        try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), cluster.voters(), workload.topic());
-                ControllerWatch watch =
-                        cluster.zooKeeper().map(ControllerWatch::new).orElse(null);
+        try (ClusterObserver observer = new ClusterObserver(cluster.clients(), cluster.voters(), workload.topic());
+                ControllerWatch watch = cluster.zooKeeper()
+                        .map(connect -> new ControllerWatch(
+                                connect, cluster.clientSettings().zooKeeper()))
+                        .orElse(null);
                 LoadGenerator load = new LoadGenerator(kafka.producer(), workload, ledger);
-                DirectWriter writer = new DirectWriter(workload);
+                DirectWriter writer = new DirectWriter(cluster.clients(), workload);
                 LiveConsumer consumer = new LiveConsumer(kafka.groupConsumer(), workload);
                 TransferLoad transfers =
-                        workload.transactions() ? new TransferLoad(cluster.bootstrap(), workload.topic()) : null) {
+                        workload.transactions() ? new TransferLoad(cluster.clients(), workload.topic()) : null) {
             DrillContext context = new DrillContext(
                     cluster, workload, ledger, observer, Optional.ofNullable(watch), writer, waiter, view);
             awaitHealth(context);
@@ -133,9 +135,9 @@ public final class Drill {
     }
 
     private void requireReachable() {
-        try (ClusterObserver observer = new ClusterObserver(cluster.bootstrap(), cluster.voters(), workload.topic())) {
+        try (ClusterObserver observer = new ClusterObserver(cluster.clients(), cluster.voters(), workload.topic())) {
             if (observer.observe().isEmpty()) {
-                throw new CommandFailure("no broker responds at " + cluster.bootstrap());
+                throw new CommandFailure(observer.whyNoResponse());
             }
         }
     }
@@ -163,7 +165,7 @@ public final class Drill {
     }
 
     private RoundResult round(DrillContext context, Step step, int number) {
-        awaitHealth(context);
+        context.writer().connect(awaitHealth(context).live().values());
         balance();
         waiter.sleep(step.pauseMs());
         BrokerView before = awaitHealth(context);
@@ -173,7 +175,7 @@ public final class Drill {
         boolean recovered = !step.diskFailsIn(number) || new DiskFailure(context, victim).run();
         BrokerView atFault = context.observer().observeWithout(victim).orElse(before);
         FailureRules rules = new FailureRules(
-                DrillClients.settingsOf(cluster.bootstrap(), victim.id()),
+                DrillClients.settingsOf(cluster.clients(), victim.id()),
                 before.live().size());
         DrillRound round = new DrillRound(context, step, number, atFault, controller, victim, rules);
         view.round(round.title());
@@ -207,7 +209,7 @@ public final class Drill {
         if (!healthy) {
             throw new CommandFailure(
                     last[0] == null
-                            ? "no broker responds at " + cluster.bootstrap()
+                            ? context.observer().whyNoResponse()
                             : "the cluster is not healthy, so the next fault is not injected: "
                                     + (last[0].controller().exists()
                                             ? "not every replica of " + workload.topic() + " is in sync"
@@ -254,6 +256,7 @@ public final class Drill {
         waiter.await(() -> consumer.distinct() >= inLog, CATCH_UP_MS);
         return new DrillResult(
                 cluster.description(),
+                cluster.clientSettings().description(),
                 workload,
                 List.copyOf(rounds),
                 longestGaps(rounds),

@@ -1,6 +1,8 @@
 package io.regent.lab.drill;
 
 import io.regent.cli.common.CleanUp;
+import io.regent.cli.common.ClientSettings;
+import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
@@ -118,6 +120,9 @@ public final class DrillCommand implements Callable<Integer> {
             description = "ZooKeeper of that cluster, if any. Lets the drill time the election to the millisecond.")
     private String zooKeeper;
 
+    @Mixin
+    private CommandConfigOption commandConfig;
+
     @Spec
     private CommandSpec spec;
 
@@ -205,7 +210,12 @@ public final class DrillCommand implements Callable<Integer> {
             return given;
         }
         if (shape.isEmpty()) {
-            return new ExternalCluster(bootstrap, killCommand, restartCommand, zooKeeper);
+            return new ExternalCluster(
+                    bootstrap,
+                    killCommand,
+                    restartCommand,
+                    zooKeeper,
+                    commandConfig.read().orElse(ClientSettings.NONE));
         }
         DrilledSystem system = mode == null && kafkaHome == null
                 ? DrilledSystem.regent()
@@ -216,6 +226,14 @@ public final class DrillCommand implements Callable<Integer> {
     private void check(DrillPlan plan) {
         if (bootstrap == null && (killCommand != null || restartCommand != null || zooKeeper != null)) {
             throw new CommandFailure("--kill-command, --restart-command and --zookeeper require --bootstrap");
+        }
+        if (bootstrap == null && commandConfig.isGiven()) {
+            throw new CommandFailure(
+                    "--command-config requires --bootstrap; for a secured temporary cluster use --secure");
+        }
+        if (bootstrap != null && options.secure()) {
+            throw new CommandFailure(
+                    "--secure cannot be used with --bootstrap; for an existing secured cluster use --command-config");
         }
         if (failingDisks && (bootstrap != null || mode == KafkaMode.kraft)) {
             throw new CommandFailure("--failing-disks cannot be used with --bootstrap or --mode kraft");

@@ -81,6 +81,9 @@ final class DrillOptions {
             description = "How long to wait for the cluster to recover (default: 120).")
     private int recoveryTimeoutSeconds;
 
+    @Option(names = "--secure", description = SystemOptions.SECURE)
+    private boolean secure;
+
     @Option(names = "--keep", description = "Keep the directory of the temporary cluster, including its logs.")
     private boolean keep;
 
@@ -143,7 +146,14 @@ final class DrillOptions {
                     "--fault reassign needs more brokers than replicas: use --brokers " + (replicationFactor + 1));
         }
         return new ClusterShape(
-                size, servers, failingDisks || smallDisk ? 2 : 1, needs(plan, Need.LINKS), smallDisk, overrides, keep);
+                size,
+                servers,
+                failingDisks || smallDisk ? 2 : 1,
+                needs(plan, Need.LINKS),
+                smallDisk,
+                secure,
+                overrides,
+                keep);
     }
 
     /** @throws CommandFailure when a fault or an option needs a ZooKeeper, which KRaft mode does not have */
@@ -153,6 +163,9 @@ final class DrillOptions {
                 throw new CommandFailure(
                         "--fault " + step.fault().name() + " needs ZooKeeper and cannot be used in KRaft mode");
             }
+        }
+        if (secure) {
+            throw new CommandFailure(SystemOptions.NO_SECURE_KRAFT);
         }
         if (zooKeepers != null) {
             throw new CommandFailure("--zookeepers cannot be used in KRaft mode");
@@ -166,6 +179,10 @@ final class DrillOptions {
     /** Whether {@code --zookeepers} was given. */
     boolean choosesZooKeepers() {
         return zooKeepers != null;
+    }
+
+    boolean secure() {
+        return secure;
     }
 
     boolean keep() {

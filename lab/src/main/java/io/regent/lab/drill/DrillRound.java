@@ -101,7 +101,8 @@ final class DrillRound implements Scene {
     RoundResult run() {
         Fault fault = step.fault();
         boolean recovered;
-        try (ConnectionWatch connection = new ConnectionWatch(victim, this::connectionClosed)) {
+        try (ConnectionWatch connection =
+                new ConnectionWatch(context.cluster().clients(), victim, this::connectionClosed)) {
             strike(fault);
             recovered = awaitRecovery();
         } catch (IOException e) {

@@ -63,13 +63,14 @@ public final class FailoverCommand implements Callable<Integer> {
         files.check();
         DrillPlan plan = options.plan(kills, Optional.empty());
         ClusterShape shape = options.shape(plan, false, Map.of());
-        if (chosen.names().contains(SystemOptions.Name.kraft)) {
+        if (chosen.names(shape.secure()).contains(SystemOptions.Name.kraft)) {
             options.requireNoZooKeeper(plan);
         }
         PrintWriter out = spec.commandLine().getOut();
         // Find all systems first, so that a wrong directory is reported at once and not after the first drill.
-        List<DrilledSystem> systems =
-                chosen.names().stream().map(name -> chosen.find(name, out)).toList();
+        List<DrilledSystem> systems = chosen.names(shape.secure()).stream()
+                .map(name -> chosen.find(name, out))
+                .toList();
         List<FailoverResult> results = new ArrayList<>();
         for (DrilledSystem system : systems) {
             results.add(new FailoverResult(system.name(), drilled(system, plan, shape, out)));

@@ -11,6 +11,14 @@ import picocli.CommandLine.Option;
 
 /** The options that say which systems are compared. Filled by the command line; one thread. */
 public final class SystemOptions {
+    /** The description of {@code --secure}. */
+    public static final String SECURE =
+            "Secure each temporary cluster as cluster up --secure does: TLS, SCRAM logins, ACLs, and a"
+                    + " ZooKeeper with TLS and a login. Not for KRaft mode.";
+
+    static final String NO_SECURE_KRAFT =
+            "--secure cannot be used in KRaft mode: it stores the users and their ACLs in ZooKeeper";
+
     /** The systems that can be compared. */
     public enum Name {
         regent,
@@ -23,7 +31,7 @@ public final class SystemOptions {
             paramLabel = "SYSTEM,...",
             split = ",",
             description = "Run only on these systems: ${COMPLETION-CANDIDATES}.")
-    private List<Name> only = List.of(Name.values());
+    private List<Name> only;
 
     @Option(
             names = "--kafka-home",
@@ -37,8 +45,18 @@ public final class SystemOptions {
             description = "Kafka for KRaft mode: an unpacked distribution, 3.3 or newer, or a directory with its jars.")
     private Path kraftHome;
 
-    /** The selected systems, in the order in which tables list them. */
-    public List<Name> names() {
+    /**
+     * The selected systems, in the order in which tables list them.
+     *
+     * @param secure whether the clusters are to be secured, which leaves out KRaft mode
+     */
+    public List<Name> names(boolean secure) {
+        if (only == null) {
+            return secure ? List.of(Name.regent, Name.zookeeper) : List.of(Name.values());
+        }
+        if (secure && only.contains(Name.kraft)) {
+            throw new CommandFailure(NO_SECURE_KRAFT);
+        }
         if (only.isEmpty()) {
             throw new CommandFailure("--only must name at least one system");
         }

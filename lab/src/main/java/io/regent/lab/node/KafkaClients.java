@@ -1,6 +1,9 @@
 package io.regent.lab.node;
 
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.BrokerProbe;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -17,8 +20,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
 
-/** Creates all of Kafka's Java clients that drills and comparisons use. The caller closes them. Any thread. */
-public record KafkaClients(String bootstrap) {
+/** Creates all clients of a cluster that drills and comparisons use. The caller closes them. Any thread. */
+public record KafkaClients(String bootstrap, ClientSettings connection) {
 
     private static final long ADMIN_TIMEOUT_S = 60;
 
@@ -34,9 +37,15 @@ public record KafkaClients(String bootstrap) {
         return new KafkaConsumer<>(withConnection(settings), new ByteArrayDeserializer(), values);
     }
 
+    /** A connection to one particular broker. */
+    public BrokerProbe probe(String host, int port, int timeoutMs) throws IOException {
+        return BrokerProbe.connect(host, port, connection, timeoutMs);
+    }
+
     /** Adds the settings that every client needs to reach the cluster. */
     private Map<String, Object> withConnection(Map<String, ?> settings) {
-        Map<String, Object> all = new HashMap<>(settings);
+        Map<String, Object> all = new HashMap<>(connection.kafka());
+        all.putAll(settings);
         all.put("bootstrap.servers", bootstrap);
         return all;
     }

@@ -1,10 +1,12 @@
 package io.regent.lab.node;
 
+import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerJvm;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.RegentLauncher;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -55,6 +57,11 @@ public final class KafkaLauncher implements NodeLauncher {
 
     @Override
     public List<String> brokerCommand(Path properties) {
-        return libraries.command(jvm, "kafka.Kafka", properties.toAbsolutePath().toString());
+        List<String> options = new ArrayList<>(jvm);
+        // Kafka takes its login for ZooKeeper only from a JAAS file.
+        ClusterFiles.jaasFileFor(properties)
+                .ifPresent(file -> options.add("-Djava.security.auth.login.config=" + file));
+        return libraries.command(
+                options, "kafka.Kafka", properties.toAbsolutePath().toString());
     }
 }

@@ -4,8 +4,8 @@ import io.regent.broker.RegentConfigs;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.FreePorts;
 import io.regent.lab.drill.system.ClusterShape;
-import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.DrilledSystem;
+import io.regent.lab.drill.system.OwnCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,10 +34,10 @@ final class Scraper implements AutoCloseable {
     }
 
     /** Starts a cluster of one broker with these settings and an admin listener, and begins to read from it. */
-    ClusterUnderTest start(DrilledSystem system, Map<String, String> settings, Consumer<String> progress) {
+    OwnCluster start(DrilledSystem system, boolean secure, Map<String, String> settings, Consumer<String> progress) {
         Map<String, String> all = new HashMap<>(settings);
         all.put(RegentConfigs.ADMIN_LISTENER_CONFIG, address);
-        ClusterUnderTest cluster = system.start(new ClusterShape(1, 1, 1, false, false, all, false), progress);
+        OwnCluster cluster = system.start(new ClusterShape(1, 1, 1, false, false, secure, all, false), progress);
         scrapes = timer.scheduleAtFixedRate(this::scrape, 0, 1, TimeUnit.SECONDS);
         return cluster;
     }

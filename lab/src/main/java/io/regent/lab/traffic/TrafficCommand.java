@@ -5,10 +5,11 @@ import static io.regent.cli.common.CommandFailure.requireWithin;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerJvm;
 import io.regent.cli.node.RegentLauncher;
+import io.regent.lab.drill.SystemOptions;
 import io.regent.lab.drill.system.ClusterShape;
-import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.DrilledSystem.OnZooKeeper;
+import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
 import io.regent.lab.report.Report;
@@ -87,6 +88,9 @@ public final class TrafficCommand implements Callable<Integer> {
     @Option(names = "--scraped", description = "Also measure a Regent whose /metrics is scraped every second.")
     private boolean scraped;
 
+    @Option(names = "--secure", description = SystemOptions.SECURE)
+    private boolean secure;
+
     @Spec
     private CommandSpec spec;
 
@@ -100,19 +104,25 @@ public final class TrafficCommand implements Callable<Integer> {
             throw new CommandFailure("--scraped measures a single broker and cannot be used with --brokers");
         }
         PrintWriter out = spec.commandLine().getOut();
-        ClusterShape shape = new ClusterShape(brokers, 1, 1, false, false, SETTINGS, false);
-        Map<String, ClusterUnderTest> clusters = new LinkedHashMap<>();
+        ClusterShape shape = new ClusterShape(brokers, 1, 1, false, false, secure, SETTINGS, false);
+        Map<String, OwnCluster> clusters = new LinkedHashMap<>();
         try (Scraper scraper = new Scraper()) {
             List<DrilledSystem> systems = systems(out);
             for (DrilledSystem system : systems) {
                 clusters.computeIfAbsent(system.name(), name -> system.start(shape, out::println));
             }
             if (scraped) {
-                clusters.put("Regent, scraped", scraper.start(systems.getFirst(), SETTINGS, out::println));
+                clusters.put("Regent, scraped", scraper.start(systems.getFirst(), secure, SETTINGS, out::println));
             }
             TextRenderer.lines(measure(clusters, out)).forEach(out::println);
+            clusters.values()
+                    .iterator()
+                    .next()
+                    .clientSettings()
+                    .description()
+                    .ifPresent(security -> out.println("All clusters were " + security + "."));
         } finally {
-            clusters.values().forEach(ClusterUnderTest::close);
+            clusters.values().forEach(OwnCluster::close);
         }
         return 0;
     }
@@ -127,7 +137,7 @@ public final class TrafficCommand implements Callable<Integer> {
         return systems;
     }
 
-    private Report measure(Map<String, ClusterUnderTest> clusters, PrintWriter out) throws InterruptedException {
+    private Report measure(Map<String, OwnCluster> clusters, PrintWriter out) throws InterruptedException {
         SequencedMap<String, List<Map<TrafficFigure, Long>>> measured = new LinkedHashMap<>();
         for (int round = 1 - warmUpRounds; round <= rounds; round++) {
             out.println(round < 1 ? "Warming up" : "Round " + round + " of " + rounds);
@@ -142,8 +152,9 @@ public final class TrafficCommand implements Callable<Integer> {
         return TrafficReport.of(measured);
     }
 
-    private Map<TrafficFigure, Long> measureOnce(String name, ClusterUnderTest cluster) throws InterruptedException {
-        try (TrafficRound round = new TrafficRound(cluster.bootstrap(), Duration.ofSeconds(seconds))) {
+    private Map<TrafficFigure, Long> measureOnce(String name, OwnCluster cluster) throws InterruptedException {
+        try (TrafficRound round =
+                new TrafficRound(cluster.clients(), cluster::brokersCpuMs, Duration.ofSeconds(seconds))) {
             return round.measure(brokers);
         } catch (ExecutionException | KafkaException e) {
             throw new CommandFailure("a client of " + name + " failed: " + e.getMessage(), e);

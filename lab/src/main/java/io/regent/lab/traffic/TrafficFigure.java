@@ -4,6 +4,8 @@ package io.regent.lab.traffic;
 enum TrafficFigure {
     PRODUCE("produce, records a second"),
     CONSUME("consume, records a second"),
+    PRODUCE_CPU("produce, brokers' processor time in ms for a million records"),
+    CONSUME_CPU("consume, brokers' processor time in ms for a million records"),
     TRANSACTIONS("produce in transactions of 100 ms, records a second"),
     MEDIAN_LATENCY("one record from producer to consumer, median in µs"),
     P99_LATENCY("one record from producer to consumer, p99 in µs"),

@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -34,13 +35,18 @@ final class TrafficRound implements AutoCloseable {
     private static final int PRODUCER_BUFFER_BYTES = 2 << 20;
 
     private final KafkaClients clients;
+    private final LongSupplier brokersCpuMs;
     private final Duration duration;
     private final String topic = "traffic-" + UUID.randomUUID();
     private final Admin admin;
 
-    /** @param duration for how long each figure is measured */
-    TrafficRound(String bootstrap, Duration duration) {
-        this.clients = new KafkaClients(bootstrap);
+    /**
+     * @param brokersCpuMs reads the processor time that the brokers have used so far
+     * @param duration for how long each figure is measured
+     */
+    TrafficRound(KafkaClients clients, LongSupplier brokersCpuMs, Duration duration) {
+        this.clients = clients;
+        this.brokersCpuMs = brokersCpuMs;
         this.duration = duration;
         this.admin = clients.admin(Map.of());
     }
@@ -61,12 +67,16 @@ final class TrafficRound implements AutoCloseable {
             consume(consumer, PARTITIONS);
             consumer.commitSync();
 
+            long startCpuMs = brokersCpuMs.getAsLong();
             long startNanos = System.nanoTime();
             long records = produce(producer, duration);
             figures.put(TrafficFigure.PRODUCE, perSecond(records, startNanos));
+            figures.put(TrafficFigure.PRODUCE_CPU, cpuMsPerMillion(records, startCpuMs));
+            startCpuMs = brokersCpuMs.getAsLong();
             startNanos = System.nanoTime();
             consume(consumer, records);
             figures.put(TrafficFigure.CONSUME, perSecond(records, startNanos));
+            figures.put(TrafficFigure.CONSUME_CPU, cpuMsPerMillion(records, startCpuMs));
 
             long[] micros = microsOfEach(() -> {
                 var unused = producer.send(new ProducerRecord<>(topic, 0, null, VALUE));
@@ -145,6 +155,10 @@ final class TrafficRound implements AutoCloseable {
             micros.add(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - beforeNanos));
         } while (System.nanoTime() - startNanos < duration.toNanos());
         return micros.build().sorted().toArray();
+    }
+
+    private long cpuMsPerMillion(long records, long startCpuMs) {
+        return Math.round((brokersCpuMs.getAsLong() - startCpuMs) * 1e6 / records);
     }
 
     private static long perSecond(long count, long startNanos) {

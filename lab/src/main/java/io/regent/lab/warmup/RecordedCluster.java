@@ -8,6 +8,7 @@ import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.cluster.Readiness;
 import io.regent.cli.common.CleanUp;
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.NodeProcess;
@@ -97,6 +98,11 @@ final class RecordedCluster implements ClusterUnderTest {
     @Override
     public String bootstrap() {
         return cluster.bootstrap();
+    }
+
+    @Override
+    public ClientSettings clientSettings() {
+        return ClientSettings.NONE;
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class WarmUpCommand implements Callable<Integer> {
         CommandLine zooKeeper = spec.parent().subcommands().get("zookeeper");
         RecordedCluster cluster =
                 RecordedCluster.start(directory, properties -> zooKeeper.execute(properties.toString()));
-        return new CommandLine(new DrillCommand(cluster))
+        int exitCode = new CommandLine(new DrillCommand(cluster))
                 .setOut(out)
                 .setErr(out)
                 .execute(
@@ -44,5 +44,7 @@ public final class WarmUpCommand implements Callable<Integer> {
                         "--min-insync-replicas=1",
                         // The JVM records, which takes time.
                         "--expect=120000");
+        SecuredBroker.runOnce(directory.resolve("secured"), cluster.zooKeeper().orElseThrow());
+        return exitCode;
     }
 }

@@ -2,6 +2,7 @@ package io.regent.testkit.internal;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What kind of cluster to start. Immutable.
@@ -9,9 +10,12 @@ import java.util.Optional;
  * @param brokers how many, with the ids from 1 on
  * @param properties of every broker, under the keys of server.properties
  * @param zookeeperConnect the ZooKeeper to use; empty to start one
+ * @param users the users of a secured cluster besides its admin; empty for a cluster that is not secured
  */
-public record ClusterPlan(int brokers, Map<String, String> properties, Optional<String> zookeeperConnect) {
+public record ClusterPlan(
+        int brokers, Map<String, String> properties, Optional<String> zookeeperConnect, Optional<Set<String>> users) {
     public ClusterPlan {
         properties = Map.copyOf(properties);
+        users = users.map(Set::copyOf);
     }
 }

@@ -1,5 +1,8 @@
 package io.regent.testkit.internal;
 
+import java.util.Map;
+import java.util.Optional;
+
 /**
  * The brokers and the ZooKeeper of one cluster, with the methods of {@code RegentCluster}.
  *
@@ -9,6 +12,9 @@ public interface RunningCluster extends AutoCloseable {
 
     /** Where clients reach the brokers, those that are down included: {@code host:port,...}. */
     String bootstrapServers();
+
+    /** The settings with which Kafka's Java clients connect as this user, or as the admin, without {@code bootstrap.servers}. */
+    Map<String, String> clientSettings(Optional<String> user);
 
     /** The value of {@code zookeeper.connect}. */
     String zookeeperConnect();

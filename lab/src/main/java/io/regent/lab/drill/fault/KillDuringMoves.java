@@ -33,7 +33,7 @@ record KillDuringMoves() implements Fault {
 
     @Override
     public void strike(Scene scene) {
-        ReplicaMoves moves = new ReplicaMoves(scene.cluster().bootstrap(), scene.topic());
+        ReplicaMoves moves = new ReplicaMoves(scene.cluster().clients(), scene.topic());
         moves.begin();
         scene.begin();
         KILL.strike(scene);
@@ -41,7 +41,7 @@ record KillDuringMoves() implements Fault {
 
     @Override
     public boolean undo(Scene scene) {
-        ReplicaMoves moves = new ReplicaMoves(scene.cluster().bootstrap(), scene.topic());
+        ReplicaMoves moves = new ReplicaMoves(scene.cluster().clients(), scene.topic());
         scene.mark(Stage.UNDONE, moves.inProgress() + " partitions are still being reassigned");
         moves.unthrottle();
         boolean inSync = KILL.undo(scene);

@@ -23,9 +23,9 @@ import org.apache.kafka.common.config.ConfigResource;
  *
  * <p>One thread.
  *
- * @param bootstrap the cluster's bootstrap.servers
+ * @param clients the cluster's clients
  */
-record ReplicaMoves(String bootstrap, String topic) {
+record ReplicaMoves(KafkaClients clients, String topic) {
     /** Replication throttle in bytes per second, for replicas that are not in sync. */
     private static final String RATE = "100";
 
@@ -101,7 +101,7 @@ record ReplicaMoves(String bootstrap, String topic) {
     }
 
     private Admin admin() {
-        return new KafkaClients(bootstrap).admin(Map.of("client.id", "regent-drill"));
+        return clients.admin(Map.of("client.id", "regent-drill"));
     }
 
     private static <T> T await(KafkaFuture<T> future) {

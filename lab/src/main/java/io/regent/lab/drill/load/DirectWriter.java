@@ -2,7 +2,9 @@ package io.regent.lab.drill.load;
 
 import io.regent.cli.node.BrokerProbe;
 import io.regent.lab.drill.system.BrokerAddress;
+import io.regent.lab.node.KafkaClients;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
@@ -30,11 +32,32 @@ public final class DirectWriter implements AutoCloseable {
     /** Every Kafka from 2.1 to 4 has it. */
     private static final short VERSION = 7;
 
+    private final KafkaClients clients;
     private final Workload workload;
     private final Map<BrokerAddress, BrokerProbe> connections = new HashMap<>();
 
-    public DirectWriter(Workload workload) {
+    public DirectWriter(KafkaClients clients, Workload workload) {
+        this.clients = clients;
         this.workload = workload;
+    }
+
+    /** Opens a new connection to each broker before a fault, so that no handshake or login falls into the measured time. */
+    public void connect(Collection<BrokerAddress> brokers) {
+        close();
+        for (BrokerAddress broker : brokers) {
+            try {
+                connectionTo(broker);
+            } catch (IOException e) {
+                // A write to this broker connects again.
+            }
+        }
+    }
+
+    private BrokerProbe connectionTo(BrokerAddress broker) throws IOException {
+        if (!connections.containsKey(broker)) {
+            connections.put(broker, clients.probe(broker.host(), broker.port(), 2 * TIMEOUT_MS));
+        }
+        return connections.get(broker);
     }
 
     /** Writes to a partition, and records the acknowledgement if there is one. */
@@ -42,11 +65,7 @@ public final class DirectWriter implements AutoCloseable {
         int sequence = partition.nextDirectSequence();
         long sentNanos = System.nanoTime();
         try {
-            BrokerProbe connection = connections.get(leader);
-            if (connection == null) {
-                connection = BrokerProbe.connect(leader.host(), leader.port(), 2 * TIMEOUT_MS);
-                connections.put(leader, connection);
-            }
+            BrokerProbe connection = connectionTo(leader);
             byte[] value = new DrillRecord(workload.run(), partition.partition(), sequence).encode();
             if (connection
                     .send(ApiKeys.PRODUCE, VERSION, request(partition.partition(), value))

@@ -39,8 +39,8 @@ public final class DrillClients {
     private final KafkaClients clients;
     private final Workload workload;
 
-    public DrillClients(String bootstrap, Workload workload) {
-        this.clients = new KafkaClients(bootstrap);
+    public DrillClients(KafkaClients clients, Workload workload) {
+        this.clients = clients;
         this.workload = workload;
     }
 
@@ -79,9 +79,9 @@ public final class DrillClients {
     }
 
     /** The settings of a broker; empty when they cannot be read. */
-    public static Map<String, String> settingsOf(String bootstrap, int broker) {
+    public static Map<String, String> settingsOf(KafkaClients clients, int broker) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker));
-        try (Admin admin = admin(new KafkaClients(bootstrap))) {
+        try (Admin admin = admin(clients)) {
             Map<String, String> settings = new HashMap<>();
             await(admin.describeConfigs(List.of(resource)).all(), "read the settings of broker " + broker)
                     .get(resource)

@@ -3,6 +3,7 @@ package io.regent.lab.drill.observe;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.lab.drill.system.BrokerAddress;
+import io.regent.lab.node.KafkaClients;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
@@ -26,21 +28,23 @@ import org.apache.kafka.common.utils.Utils;
 public final class ClusterObserver implements AutoCloseable {
     private static final int TIMEOUT_MS = 1_000;
 
+    private final KafkaClients clients;
     private final String topic;
     private final QuorumObserver quorum;
     private final Map<String, BrokerAddress> candidates = new HashMap<>();
     private BrokerAddress current;
     private BrokerProbe probe;
+    private String lastError = "";
 
     /**
-     * @param bootstrap host:port, several separated by commas
      * @param voters the controller listeners of a KRaft quorum, if they are known
      * @param topic the topic to observe
      */
-    public ClusterObserver(String bootstrap, List<BrokerAddress> voters, String topic) {
+    public ClusterObserver(KafkaClients clients, List<BrokerAddress> voters, String topic) {
+        this.clients = clients;
         this.quorum = new QuorumObserver(voters);
         this.topic = topic;
-        for (String address : bootstrap.split(",", -1)) {
+        for (String address : clients.bootstrap().split(",", -1)) {
             BrokerAddress endpoint = BrokerAddress.parse("--bootstrap", address.strip());
             candidates.put(endpoint.address(), endpoint);
         }
@@ -54,6 +58,11 @@ public final class ClusterObserver implements AutoCloseable {
     /** The current metadata of any broker but this one; empty when none responds. */
     public Optional<BrokerView> observeWithout(BrokerAddress victim) {
         return firstResponse(endpoint -> !endpoint.address().equals(victim.address()) && endpoint.id() != victim.id());
+    }
+
+    /** The message for the user after {@link #observe} has returned nothing. */
+    public String whyNoResponse() {
+        return "no broker responds at " + clients.bootstrap() + ": " + lastError;
     }
 
     private Optional<BrokerView> firstResponse(Predicate<BrokerAddress> mayBeAsked) {
@@ -71,6 +80,7 @@ public final class ClusterObserver implements AutoCloseable {
             try {
                 return Optional.of(observe(endpoint, mayBeAsked));
             } catch (IOException e) {
+                lastError = Objects.requireNonNullElse(e.getMessage(), "the connection was closed");
                 disconnect();
             }
         }
@@ -80,7 +90,7 @@ public final class ClusterObserver implements AutoCloseable {
     private BrokerView observe(BrokerAddress endpoint, Predicate<BrokerAddress> mayBeAsked) throws IOException {
         if (probe == null || !endpoint.equals(current)) {
             disconnect();
-            probe = BrokerProbe.connect(endpoint.host(), endpoint.port(), TIMEOUT_MS);
+            probe = clients.probe(endpoint.host(), endpoint.port(), TIMEOUT_MS);
             current = endpoint;
         }
         MetadataResponse metadata = probe.metadata(List.of(topic));

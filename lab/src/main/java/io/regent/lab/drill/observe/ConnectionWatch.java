@@ -1,10 +1,9 @@
 package io.regent.lab.drill.observe;
 
+import io.regent.cli.node.BrokerProbe;
 import io.regent.lab.drill.system.BrokerAddress;
+import io.regent.lab.node.KafkaClients;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -19,29 +18,23 @@ public final class ConnectionWatch implements AutoCloseable {
         void connectionClosed(long nanos);
     }
 
-    private final Socket socket = new Socket();
+    private final BrokerProbe connection;
     private volatile boolean closed;
 
     /**
-     * Connects and starts to watch.
+     * Connects and starts to watch. It logs in, since a broker closes a connection that does not.
      *
      * @throws IOException when the broker does not accept the connection
      */
-    @SuppressWarnings("AddressSelection") // Connects to the first address of the host name, as Kafka's clients do.
-    public ConnectionWatch(BrokerAddress broker, Listener listener) throws IOException {
-        socket.connect(new InetSocketAddress(broker.host(), broker.port()), CONNECT_TIMEOUT_MS);
+    public ConnectionWatch(KafkaClients clients, BrokerAddress broker, Listener listener) throws IOException {
+        connection = clients.probe(broker.host(), broker.port(), CONNECT_TIMEOUT_MS);
         Thread thread = new Thread(() -> watch(listener), "connection-watch");
         thread.setDaemon(true);
         thread.start();
     }
 
     private void watch(Listener listener) {
-        try {
-            // A broker sends nothing without a request. Ignore data: only the end of the stream counts.
-            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
-            // A reset means the same as an orderly close.
-        }
+        connection.awaitClose();
         long now = System.nanoTime();
         if (!closed) {
             listener.connectionClosed(now);
@@ -51,6 +44,6 @@ public final class ConnectionWatch implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Utils.closeQuietly(socket, "the idle connection to a broker");
+        Utils.closeQuietly(connection, "the idle connection to a broker");
     }
 }

@@ -3,6 +3,7 @@ package io.regent.lab.drill.observe;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.controller.zk.client.ZkSecurity;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,6 +36,7 @@ public final class ControllerWatch implements AutoCloseable {
     private final Watcher watcher = this::changed;
 
     private final String connectString;
+    private final ZkSecurity security;
     private volatile ZooKeeperView view;
     private volatile Listener listener;
     private final ExecutorService reader = Executors.newSingleThreadExecutor(runnable -> {
@@ -43,13 +45,14 @@ public final class ControllerWatch implements AutoCloseable {
         return thread;
     });
 
-    public ControllerWatch(String connectString) {
+    public ControllerWatch(String connectString, ZkSecurity security) {
+        this.security = security;
         this.connectString = connectString;
         connect();
     }
 
     private void connect() {
-        view = ZooKeeperView.connect(connectString, CONNECT_TIMEOUT_MS);
+        view = ZooKeeperView.connect(connectString, CONNECT_TIMEOUT_MS, security);
         arm(EventType.None);
     }
 

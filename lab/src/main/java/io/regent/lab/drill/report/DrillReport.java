@@ -107,16 +107,18 @@ public final class DrillReport {
                 : List.of("A partition waited ", wait, " for a write. ", tag("b", conclusion));
     }
 
-    /** The size of the cluster and of the load. */
+    /** The size of the cluster and of the load, and how the cluster was secured. */
     public static List<String> facts(DrillResult drill) {
         Workload load = drill.workload();
-        return List.of(
+        List<String> facts = new ArrayList<>(List.of(
                 Numbers.count(drill.rounds().getFirst().brokers().size(), "broker") + ", "
                         + Numbers.count(load.partitions(), "partition") + ", "
                         + Numbers.count(load.replicationFactor(), "replica"),
                 "min.insync.replicas " + load.minInsyncReplicas(),
                 Numbers.count(load.recordsPerSecond()) + " records/s, acks=all"
-                        + (load.transactions() ? ", and transactions" : ""));
+                        + (load.transactions() ? ", and transactions" : "")));
+        drill.security().ifPresent(facts::add);
+        return List.copyOf(facts);
     }
 
     private static Block worstRound(List<RoundResult> rounds) {
@@ -166,6 +168,7 @@ public final class DrillReport {
     /** The drill's JSON, with times in milliseconds. */
     public static Fields fields(DrillResult drill) {
         return Fields.of("cluster", drill.cluster())
+                .with("secured", drill.security().isPresent())
                 .with("workload", fields(drill.workload()))
                 .withRows(drill, WAITS)
                 .with(

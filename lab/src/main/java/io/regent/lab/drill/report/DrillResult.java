@@ -10,6 +10,7 @@ import java.util.Optional;
  * The result of a drill.
  *
  * @param cluster description of the cluster
+ * @param security how the drill's connections were secured; empty for plaintext
  * @param workload what was written
  * @param rounds the faults, in order
  * @param longestGapsNanos for each partition, the longest time between two acknowledged writes around any of the faults
@@ -19,6 +20,7 @@ import java.util.Optional;
  */
 public record DrillResult(
         String cluster,
+        Optional<String> security,
         Workload workload,
         List<RoundResult> rounds,
         List<Long> longestGapsNanos,

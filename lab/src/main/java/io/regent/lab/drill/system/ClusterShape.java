@@ -10,6 +10,7 @@ import java.util.Map;
  * @param logDirs log directories of each broker
  * @param divisible whether nodes and clients reach each other over a network from which a node can be cut off
  * @param smallDisk whether the last log directory of each broker is a small file system of its own, which can be filled
+ * @param secure whether it has TLS, logins and ACLs, as after {@code cluster up --secure}
  * @param overrides settings of each broker
  * @param keep whether to keep the directory, with its logs
  */
@@ -19,5 +20,6 @@ public record ClusterShape(
         int logDirs,
         boolean divisible,
         boolean smallDisk,
+        boolean secure,
         Map<String, String> overrides,
         boolean keep) {}

@@ -1,6 +1,8 @@
 package io.regent.lab.drill.system;
 
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
+import io.regent.lab.node.KafkaClients;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +17,13 @@ public interface ClusterUnderTest extends AutoCloseable {
 
     /** The {@code bootstrap.servers} of its clients. */
     String bootstrap();
+
+    /** The TLS and login settings for its brokers and its ZooKeeper. */
+    ClientSettings clientSettings();
+
+    default KafkaClients clients() {
+        return new KafkaClients(bootstrap(), clientSettings());
+    }
 
     /** The connect string of its ZooKeeper, if there is one that the drill can read. */
     Optional<String> zooKeeper();

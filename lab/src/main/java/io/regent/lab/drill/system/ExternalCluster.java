@@ -1,5 +1,6 @@
 package io.regent.lab.drill.system;
 
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Processes;
 import java.io.IOException;
@@ -30,6 +31,7 @@ public final class ExternalCluster implements ClusterUnderTest {
     private final String killCommand;
     private final String restartCommand;
     private final String zooKeeper;
+    private final ClientSettings clientSettings;
 
     /**
      * @param bootstrap host:port, several separated by commas
@@ -37,7 +39,13 @@ public final class ExternalCluster implements ClusterUnderTest {
      * @param restartCommand likewise, or null
      * @param zooKeeper its connect string, or null
      */
-    public ExternalCluster(String bootstrap, String killCommand, String restartCommand, String zooKeeper) {
+    public ExternalCluster(
+            String bootstrap,
+            String killCommand,
+            String restartCommand,
+            String zooKeeper,
+            ClientSettings clientSettings) {
+        this.clientSettings = clientSettings;
         this.bootstrap = bootstrap;
         this.killCommand = killCommand;
         this.restartCommand = restartCommand;
@@ -46,12 +54,18 @@ public final class ExternalCluster implements ClusterUnderTest {
 
     @Override
     public String description() {
-        return "the cluster at " + bootstrap;
+        return "the cluster at " + bootstrap
+                + clientSettings.description().map(", "::concat).orElse("");
     }
 
     @Override
     public String bootstrap() {
         return bootstrap;
+    }
+
+    @Override
+    public ClientSettings clientSettings() {
+        return clientSettings;
     }
 
     @Override

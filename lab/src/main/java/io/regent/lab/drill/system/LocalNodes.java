@@ -145,7 +145,11 @@ final class LocalNodes implements OwnNodes {
     }
 
     private boolean leads(NodeName server) {
-        return ZooKeeperProbe.leads(cluster.hostOf(server), cluster.portOf(server), PROBE_TIMEOUT_MS);
+        return ZooKeeperProbe.leads(
+                cluster.hostOf(server),
+                cluster.portOf(server),
+                PROBE_TIMEOUT_MS,
+                cluster.clientSettings().zooKeeper());
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.regent.lab.drill.system;
 
+import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.cluster.ClusterState;
 import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.node.NodeLauncher;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,11 +17,12 @@ interface Network extends AutoCloseable {
      *
      * @param controllerPorts in KRaft mode the port of each controller, by the node's id; empty with ZooKeeper
      */
-    static Network open(ClusterState state, SortedMap<Integer, Integer> controllerPorts) {
+    static Network open(ClusterState state, SortedMap<Integer, Integer> controllerPorts, boolean secure) {
         Optional<Network> namespaces = Boolean.getBoolean("regent.no.namespaces")
                 ? Optional.empty()
                 : NamespaceNetwork.open(state.brokerPorts().keySet());
-        return namespaces.orElseGet(() -> new ProxyNetwork(state, controllerPorts));
+        return namespaces.orElseGet(
+                () -> new ProxyNetwork(state, controllerPorts, secure ? LocalSecurity.PROTOCOL : "PLAINTEXT"));
     }
 
     /** A description for display. */
@@ -33,6 +36,11 @@ interface Network extends AutoCloseable {
     /** The settings that a broker needs in this network. */
     default Map<String, String> settingsOf(int broker) {
         return Map.of();
+    }
+
+    /** The names of the listeners that {@link #settingsOf} adds to each broker. */
+    default List<String> addedListeners() {
+        return List.of();
     }
 
     /** Drops all traffic to and from a broker, or only its traffic with ZooKeeper. */

@@ -6,11 +6,13 @@ import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.cluster.Readiness;
 import io.regent.cli.common.CleanUp;
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Processes;
 import io.regent.cli.common.TemporaryDirectory;
 import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.NodeLauncher;
+import io.regent.cli.node.ProcessTable;
 import io.regent.cli.node.Signal;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.ProcessMemory;
@@ -71,9 +73,13 @@ public final class OwnCluster implements ClusterUnderTest {
         ClusterState state =
                 new ClusterState(free.subList(0, servers), byId(free.subList(servers, free.size())), Map.of());
         return make(launcher, state, shape, new TreeMap<>()).started(own -> {
+            if (shape.secure()) {
+                own.cluster.secure();
+            }
             own.cluster.writeProperties(shape.logDirs(), id -> own.settings(id, shape));
             state.zooKeepers().forEach(own::startNode);
             new Readiness(own.cluster, START_TIMEOUT_MS).awaitZooKeeper();
+            own.cluster.registerUsers();
         });
     }
 
@@ -110,8 +116,9 @@ public final class OwnCluster implements ClusterUnderTest {
             SortedMap<Integer, Integer> controllerPorts) {
         NodeLauncher bound = new BoundLauncher(launcher);
         NodeLauncher used = shape.smallDisk() ? small(bound) : bound;
-        Optional<Network> network =
-                shape.divisible() ? Optional.of(Network.open(state, controllerPorts)) : Optional.empty();
+        Optional<Network> network = shape.divisible()
+                ? Optional.of(Network.open(state, controllerPorts, shape.secure()))
+                : Optional.empty();
         TemporaryDirectory directory = new TemporaryDirectory("regent-drill-");
         if (shape.keep()) {
             directory.keep();
@@ -130,6 +137,11 @@ public final class OwnCluster implements ClusterUnderTest {
     private Map<String, String> settings(int broker, ClusterShape shape) {
         Map<String, String> settings = new HashMap<>(shape.overrides());
         network.ifPresent(links -> settings.putAll(links.settingsOf(broker)));
+        cluster.files()
+                .security()
+                .ifPresent(security -> network.stream()
+                        .flatMap(links -> links.addedListeners().stream())
+                        .forEach(listener -> settings.putAll(security.loginOn(listener))));
         return settings;
     }
 
@@ -176,6 +188,14 @@ public final class OwnCluster implements ClusterUnderTest {
         return residentKb(cluster.state().zooKeepers());
     }
 
+    /** The processor time that all brokers together have used since they started. */
+    public long brokersCpuMs() {
+        return cluster.brokers().stream()
+                .mapToLong(cluster::pidOf)
+                .map(ProcessTable::cpuMs)
+                .sum();
+    }
+
     private long residentKb(List<NodeName> running) {
         return running.stream()
                 .mapToLong(cluster::pidOf)
@@ -185,12 +205,17 @@ public final class OwnCluster implements ClusterUnderTest {
 
     @Override
     public String description() {
-        return description;
+        return description + clientSettings().description().map(", "::concat).orElse("");
     }
 
     @Override
     public String bootstrap() {
         return cluster.bootstrap();
+    }
+
+    @Override
+    public ClientSettings clientSettings() {
+        return cluster.clientSettings();
     }
 
     @Override

@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
  * <p>One thread.
  */
 final class ProxyNetwork implements Network {
-    private static final String CLIENTS = "PLAINTEXT";
     private static final String HOST = "127.0.0.1:";
 
     /** A link and the two nodes that it connects; {@code from} is 0 for clients, {@code to} is 0 for ZooKeeper. */
@@ -35,14 +34,17 @@ final class ProxyNetwork implements Network {
     private final List<Route> routes = new ArrayList<>();
     private final Map<Integer, Map<String, String>> settings = new LinkedHashMap<>();
     private final Iterator<Integer> ports;
+    private final String protocol;
 
     /**
      * Opens a link for each pair of nodes.
      *
      * @param state the brokers' ports are those at which clients connect
      * @param controllerPorts in KRaft mode the port of each controller, by the node's id; empty with ZooKeeper
+     * @param protocol the security protocol of the brokers' listeners, and the name of the one for clients
      */
-    ProxyNetwork(ClusterState state, SortedMap<Integer, Integer> controllerPorts) {
+    ProxyNetwork(ClusterState state, SortedMap<Integer, Integer> controllerPorts, String protocol) {
+        this.protocol = protocol;
         int nodes = state.brokerPorts().size();
         this.ports =
                 free(nodes * (3 * nodes + 1 + state.zooKeeperPorts().size())).iterator();
@@ -73,21 +75,26 @@ final class ProxyNetwork implements Network {
         Map<String, String> bound = new LinkedHashMap<>();
         Map<String, String> advertised = new LinkedHashMap<>();
         int behind = ports.next();
-        bound.put(CLIENTS, HOST + behind);
-        advertised.put(CLIENTS, HOST + open(0, broker, clientPort, behind));
+        bound.put(protocol, HOST + behind);
+        advertised.put(protocol, HOST + open(0, broker, clientPort, behind));
         for (int other : state.brokerPorts().keySet()) {
             int port = ports.next();
-            bound.put("FROM_" + other, HOST + port);
-            advertised.put("FROM_" + other, HOST + (other == broker ? port : open(other, broker, ports.next(), port)));
+            bound.put(listenerFor(other), HOST + port);
+            advertised.put(
+                    listenerFor(other), HOST + (other == broker ? port : open(other, broker, ports.next(), port)));
         }
         Map<String, String> own = new LinkedHashMap<>();
         own.put("listeners", joined(bound, "://"));
         own.put("advertised.listeners", joined(advertised, "://"));
         own.put(
                 "listener.security.protocol.map",
-                bound.keySet().stream().map(name -> name + ":PLAINTEXT").collect(Collectors.joining(",")));
-        own.put("inter.broker.listener.name", "FROM_" + broker);
+                bound.keySet().stream().map(name -> name + ":" + protocol).collect(Collectors.joining(",")));
+        own.put("inter.broker.listener.name", listenerFor(broker));
         return own;
+    }
+
+    private static String listenerFor(int connectingBroker) {
+        return "FROM_" + connectingBroker;
     }
 
     private static String joined(Map<String, String> listeners, String separator) {
@@ -123,6 +130,11 @@ final class ProxyNetwork implements Network {
     @Override
     public Map<String, String> settingsOf(int broker) {
         return settings.get(broker);
+    }
+
+    @Override
+    public List<String> addedListeners() {
+        return settings.keySet().stream().map(ProxyNetwork::listenerFor).toList();
     }
 
     @Override

@@ -40,8 +40,8 @@ public final class TransferLoad implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
 
     /** @param prefix of the names of its topics, groups and transactional ids */
-    public TransferLoad(String bootstrap, String prefix) {
-        clients = new TransferClients(new KafkaClients(bootstrap), prefix);
+    public TransferLoad(KafkaClients kafka, String prefix) {
+        clients = new TransferClients(kafka, prefix);
         workers = IntStream.range(0, WORKERS)
                 .mapToObj(number -> new TransferWorker(clients, ledger, number))
                 .toList();

@@ -3,6 +3,7 @@ package io.regent.lab.drill.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
@@ -126,6 +127,11 @@ class FaultsTest {
         @Override
         public String description() {
             return "a fake";
+        }
+
+        @Override
+        public ClientSettings clientSettings() {
+            return ClientSettings.NONE;
         }
 
         @Override

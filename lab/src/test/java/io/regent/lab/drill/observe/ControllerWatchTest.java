@@ -3,6 +3,7 @@ package io.regent.lab.drill.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.ActiveController;
+import io.regent.controller.zk.client.ZkSecurity;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,7 +39,7 @@ class ControllerWatchTest {
 
     @Test
     void seesElectionsAgainAfterItsSessionHasExpired() throws Exception {
-        try (ControllerWatch watch = new ControllerWatch("127.0.0.1:" + server.getLocalPort())) {
+        try (ControllerWatch watch = new ControllerWatch("127.0.0.1:" + server.getLocalPort(), ZkSecurity.NONE)) {
             watch.listen(new ControllerWatch.Listener() {
                 @Override
                 public void gone(long nanos) {}

@@ -25,7 +25,14 @@ class DrillTextTest {
     private static DrillResult result(Verdict verdict, boolean recovered) {
         RoundResult round = round(160, recovered);
         return new DrillResult(
-                "c", WORKLOAD, List.of(round), List.of(10 * MS, 160 * MS), verdict, 100, Optional.empty());
+                "c",
+                Optional.empty(),
+                WORKLOAD,
+                List.of(round),
+                List.of(10 * MS, 160 * MS),
+                verdict,
+                100,
+                Optional.empty());
     }
 
     private static RoundResult round(long gapMs) {
@@ -71,8 +78,8 @@ class DrillTextTest {
     @Test
     void severalKillsHaveTheMedianOfTheirLongestGaps() {
         List<RoundResult> rounds = List.of(round(200), round(900), round(100), round(300));
-        DrillResult result =
-                new DrillResult("c", WORKLOAD, rounds, List.of(900 * MS), verdict(0, 0), 100, Optional.empty());
+        DrillResult result = new DrillResult(
+                "c", Optional.empty(), WORKLOAD, rounds, List.of(900 * MS), verdict(0, 0), 100, Optional.empty());
 
         assertThat(text(result)).anyMatch(line -> line.matches(" *Longest wait, median of the rounds +250 ms"));
     }
@@ -89,7 +96,14 @@ class DrillTextTest {
     @Test
     void aDrillFailsWhenTheClusterDoesNotDoWhatItShould() {
         DrillResult late = new DrillResult(
-                "c", WORKLOAD, List.of(round(LIMIT_MS + 1)), List.of(0L), verdict(0, 0), 100, Optional.empty());
+                "c",
+                Optional.empty(),
+                WORKLOAD,
+                List.of(round(LIMIT_MS + 1)),
+                List.of(0L),
+                verdict(0, 0),
+                100,
+                Optional.empty());
 
         assertThat(late.passed()).isFalse();
         assertThat(text(late))

@@ -30,7 +30,9 @@ class FailoverReportTest {
     private static FailoverResult result(String name, long lost, List<RoundResult> rounds) {
         Verdict verdict = new Verdict(1_000, new Verdict.Unknown(0, 0), lost, 0, 0, 0, 0, List.of());
         return new FailoverResult(
-                name, new DrillResult(name, WORKLOAD, rounds, List.of(0L, 0L), verdict, 1_000, Optional.empty()));
+                name,
+                new DrillResult(
+                        name, Optional.empty(), WORKLOAD, rounds, List.of(0L, 0L), verdict, 1_000, Optional.empty()));
     }
 
     private static RoundResult round(long gapMs, boolean elected) {

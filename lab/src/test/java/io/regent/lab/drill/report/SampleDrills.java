@@ -65,6 +65,7 @@ public final class SampleDrills {
     public static DrillResult drill(String name, long lost, RoundResult... rounds) {
         return new DrillResult(
                 name,
+                Optional.empty(),
                 new Workload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false),
                 List.of(rounds),
                 rounds[0].longestGapsNanos(),
@@ -76,6 +77,7 @@ public final class SampleDrills {
     static DrillResult with(DrillResult drill, TransferVerdict transfers) {
         return new DrillResult(
                 drill.cluster(),
+                Optional.empty(),
                 drill.workload(),
                 drill.rounds(),
                 drill.longestGapsNanos(),

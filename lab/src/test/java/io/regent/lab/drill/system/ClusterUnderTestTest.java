@@ -3,6 +3,7 @@ package io.regent.lab.drill.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,13 +19,14 @@ class ClusterUnderTestTest {
         Path output = directory.resolve("output");
         String command =
                 "echo {id} {host} {port} $REGENT_BROKER_ID $REGENT_BROKER_HOST $REGENT_BROKER_PORT > " + output;
-        new ExternalCluster("h:1", command, null, null).kill(VICTIM);
+        new ExternalCluster("h:1", command, null, null, ClientSettings.NONE).kill(VICTIM);
         assertThat(Files.readString(output)).isEqualToIgnoringNewLines("2 127.0.0.1 9093 2 127.0.0.1 9093");
     }
 
     @Test
     void aCommandThatFailsIsReportedWithItsOutput() {
-        ExternalCluster cluster = new ExternalCluster("h:1", "echo no such broker; exit 3", null, null);
+        ExternalCluster cluster =
+                new ExternalCluster("h:1", "echo no such broker; exit 3", null, null, ClientSettings.NONE);
         assertThatThrownBy(() -> cluster.kill(VICTIM))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessage("--kill-command exited with code 3: no such broker");
@@ -38,8 +40,9 @@ class ClusterUnderTestTest {
 
     @Test
     void withoutARestartCommandNothingIsRestarted() {
-        assertThat(new ExternalCluster("h:1", "true", null, null).canRestart()).isFalse();
-        assertThat(new ExternalCluster("h:1", "true", "true", null).canRestart())
+        assertThat(new ExternalCluster("h:1", "true", null, null, ClientSettings.NONE).canRestart())
+                .isFalse();
+        assertThat(new ExternalCluster("h:1", "true", "true", null, ClientSettings.NONE).canRestart())
                 .isTrue();
     }
 }

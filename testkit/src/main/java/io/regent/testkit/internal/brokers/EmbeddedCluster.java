@@ -1,6 +1,9 @@
 package io.regent.testkit.internal.brokers;
 
 import io.regent.broker.BrokerServer;
+import io.regent.broker.cluster.LocalUsers;
+import io.regent.broker.security.local.LocalSecurity;
+import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.testkit.internal.ClusterPlan;
 import io.regent.testkit.internal.RunningCluster;
 import java.io.IOException;
@@ -53,6 +56,7 @@ public final class EmbeddedCluster implements RunningCluster {
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private Optional<TestingServer> zooKeeper = Optional.empty();
     private String zookeeperConnect = "";
+    private Optional<LocalSecurity> security = Optional.empty();
 
     /** Starts the cluster. Returns when it serves. Leaves nothing behind when that fails. */
     public EmbeddedCluster(ClusterPlan plan) throws IOException {
@@ -76,11 +80,24 @@ public final class EmbeddedCluster implements RunningCluster {
         }
         zookeeperConnect =
                 plan.zookeeperConnect().orElseGet(() -> zooKeeper.orElseThrow().getConnectString());
+        security = plan.users().map(users -> secure(users, plan.properties()));
         for (int id = 1; id <= plan.brokers(); id++) {
             int port = ports.next();
             nodes.put(id, new Node(id, port, properties(plan, id, port)));
         }
         withAllNodes(Node::start);
+    }
+
+    /** The cluster's own ZooKeeper stays without TLS and a login: its server takes both only from settings of the whole JVM. */
+    private LocalSecurity secure(Set<String> names, Map<String, String> properties) {
+        ScramProvider.install();
+        try (LocalUsers users = new LocalUsers(zookeeperConnect, ZkSecurity.of(properties))) {
+            LocalSecurity created = LocalSecurity.create(dir.resolve("security"), names, List.of());
+            users.register(created);
+            return created;
+        } catch (IOException e) {
+            throw new IllegalStateException("the cluster cannot be secured: " + e.getMessage(), e);
+        }
     }
 
     private Map<String, String> properties(ClusterPlan plan, int id, int port) {
@@ -109,9 +126,11 @@ public final class EmbeddedCluster implements RunningCluster {
                 "false"));
         // A test may start only some of the brokers that it has killed.
         properties.put("regent.leader.recovery.timeout.ms", "6000");
+        security.map(LocalSecurity::brokerSettings).ifPresent(properties::putAll);
         properties.putAll(plan.properties());
         properties.put("broker.id", Integer.toString(id));
-        properties.put("listeners", "PLAINTEXT://127.0.0.1:" + port);
+        properties.put(
+                "listeners", (security.isPresent() ? LocalSecurity.PROTOCOL : "PLAINTEXT") + "://127.0.0.1:" + port);
         properties.put("log.dirs", dir.resolve("broker-" + id).toString());
         properties.put("zookeeper.connect", zookeeperConnect);
         return properties;
@@ -177,6 +196,15 @@ public final class EmbeddedCluster implements RunningCluster {
     }
 
     @Override
+    public Map<String, String> clientSettings(Optional<String> user) {
+        if (security.isEmpty() && user.isPresent()) {
+            throw new IllegalStateException("the cluster has no users; start it with secure(...)");
+        }
+        return security.map(own -> own.clientSettings(user.orElse(LocalSecurity.ADMIN)))
+                .orElse(Map.of());
+    }
+
+    @Override
     public String zookeeperConnect() {
         return zookeeperConnect;
     }
@@ -228,6 +256,7 @@ public final class EmbeddedCluster implements RunningCluster {
         if (OPEN.isEmpty()) {
             // All brokers share these threads.
             KafkaYammerMetrics.defaultRegistry().shutdown();
+            ScramProvider.uninstall();
         }
         try {
             Utils.delete(dir.toFile());

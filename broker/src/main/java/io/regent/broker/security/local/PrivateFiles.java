@@ -1,0 +1,36 @@
+package io.regent.broker.security.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Creates files and directories that only their owner can read, where the file system has POSIX permissions. */
+public final class PrivateFiles {
+
+    private PrivateFiles() {}
+
+    /** Replaces the file atomically. Others cannot read the text at any moment. */
+    public static void write(Path file, String text) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".next");
+        Files.deleteIfExists(next);
+        Files.writeString(Files.createFile(next, permissions(file, "rw-------")), text);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Leaves a directory that exists as it is. */
+    static void createDirectory(Path directory) throws IOException {
+        Files.createDirectories(directory.getParent());
+        Files.createDirectories(directory, permissions(directory, "rwx------"));
+    }
+
+    private static FileAttribute<?>[] permissions(Path path, String permissions) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+}

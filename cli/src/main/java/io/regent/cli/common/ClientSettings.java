@@ -1,0 +1,161 @@
+package io.regent.cli.common;
+
+import io.regent.controller.zk.client.ZkSecurity;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.network.ChannelBuilder;
+import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * How a command connects to a cluster: the keys of Kafka's clients, and the {@code zookeeper.*} keys of a broker.
+ *
+ * <p>Immutable; any thread.
+ */
+public final class ClientSettings {
+
+    /** No keys. A login to ZooKeeper can still come from the JVM's JAAS file. */
+    public static final ClientSettings NONE = new ClientSettings(Map.of());
+
+    private static final Pattern ZOOKEEPER_KEY = Pattern.compile("(regent\\.)?zookeeper\\..*");
+    private static final String PLAINTEXT = "PLAINTEXT";
+
+    private final Map<String, String> keys;
+
+    private ClientSettings(Map<String, String> keys) {
+        this.keys = Map.copyOf(keys);
+    }
+
+    public static ClientSettings of(Map<String, String> keys) {
+        return new ClientSettings(keys);
+    }
+
+    /**
+     * Reads a properties file, and checks it by loading the stores and the login that it names.
+     *
+     * @throws CommandFailure naming the file and what is wrong with it
+     */
+    public static ClientSettings read(Path file) {
+        Properties properties = new Properties();
+        try (InputStream in = Files.newInputStream(file)) {
+            properties.load(in);
+        } catch (NoSuchFileException e) {
+            throw new CommandFailure("no such file: " + file, e);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new CommandFailure("cannot read " + file + ": " + e.getMessage(), e);
+        }
+        try {
+            ClientSettings settings = of(Utils.propsToStringMap(properties));
+            settings.checkJaasEntry(file);
+            settings.newChannelBuilder().close();
+            var unused = ZkSecurity.of(settings.keys);
+            return settings;
+        } catch (KafkaException | IllegalArgumentException e) {
+            throw new CommandFailure("invalid settings in " + file + ": " + reason(e), e);
+        }
+    }
+
+    /** Kafka's parser quotes the word at which it fails, which may be a part of the password. */
+    private void checkJaasEntry(Path file) {
+        if (keys.containsKey(SaslConfigs.SASL_JAAS_CONFIG)) {
+            Map<String, ?> values = parsed().values();
+            try {
+                JaasContext.loadClientContext(values);
+            } catch (IllegalArgumentException | KafkaException e) {
+                throw new CommandFailure(
+                        "invalid settings in " + file + ": " + SaslConfigs.SASL_JAAS_CONFIG
+                                + " must be one allowed login module, as in: MODULE required username=\"NAME\" password=\"PASSWORD\";");
+            }
+        }
+    }
+
+    /** The messages of an error and its causes. Kafka's outermost one seldom says what is wrong. */
+    public static String reason(Throwable error) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+                .filter(each ->
+                        each.getCause() == null || !each.getCause().toString().equals(each.getMessage()))
+                .map(each -> each instanceof NoSuchFileException
+                        ? "no such file"
+                        : Objects.requireNonNullElse(each.getMessage(), each.toString()))
+                .distinct()
+                .collect(Collectors.joining(": "));
+    }
+
+    /** The settings for Kafka's clients. */
+    public Map<String, String> kafka() {
+        Map<String, String> kafka = new HashMap<>(keys);
+        kafka.keySet().removeIf(ZOOKEEPER_KEY.asMatchPredicate());
+        return kafka;
+    }
+
+    /** @throws CommandFailure naming the key or the store that is wrong */
+    public ZkSecurity zooKeeper() {
+        try {
+            return ZkSecurity.of(keys);
+        } catch (ConfigException e) {
+            throw new CommandFailure(e.getMessage(), e);
+        }
+    }
+
+    /** The value of {@code security.protocol}, in upper case. */
+    public String protocol() {
+        return keys.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, PLAINTEXT)
+                .strip()
+                .toUpperCase(Locale.ROOT);
+    }
+
+    /** Whether connections to brokers have neither TLS nor a login. */
+    public boolean isPlaintext() {
+        return protocol().equals(PLAINTEXT);
+    }
+
+    /** For reports, as in "secured by SASL_SSL with SCRAM-SHA-512"; empty for plaintext. */
+    public Optional<String> description() {
+        if (isPlaintext()) {
+            return Optional.empty();
+        }
+        String mechanism = keys.getOrDefault(SaslConfigs.SASL_MECHANISM, SaslConfigs.DEFAULT_SASL_MECHANISM);
+        return Optional.of(
+                "secured by " + protocol() + (protocol().startsWith("SASL") ? " with " + mechanism.strip() : ""));
+    }
+
+    /**
+     * Kafka's builder of client connections with these settings. The caller closes it.
+     *
+     * @throws KafkaException if a setting is wrong, or a store cannot be loaded
+     */
+    public ChannelBuilder newChannelBuilder() {
+        return ClientUtils.createChannelBuilder(parsed(), Time.SYSTEM, new LogContext());
+    }
+
+    private AbstractConfig parsed() {
+        return new AbstractConfig(AdminClientConfig.configDef(), kafka(), false);
+    }
+
+    /** Shows no values, as some are passwords. */
+    @Override
+    public String toString() {
+        return description().orElse("plaintext");
+    }
+}

@@ -1,0 +1,78 @@
+package io.regent.cli.common;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClientSettingsTest {
+    private static final String LOGIN = """
+            security.protocol=SASL_PLAINTEXT
+            sasl.mechanism=PLAIN
+            sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="a" \
+            """;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void kafkasClientsGetAllKeysButThoseOfZooKeeper() throws IOException {
+        ClientSettings settings = read(LOGIN + """
+                password="hunter2";
+                zookeeper.set.acl=true
+                regent.zookeeper.sasl.jaas.config=org.apache.zookeeper.server.auth.DigestLoginModule required username="z" password="hunter2";
+                """);
+
+        assertThat(settings.kafka()).containsOnlyKeys("security.protocol", "sasl.mechanism", "sasl.jaas.config");
+        assertThat(settings.zooKeeper().hasLogin()).isTrue();
+        assertThat(settings.description()).contains("secured by SASL_PLAINTEXT with PLAIN");
+        assertThat(settings.toString()).doesNotContain("hunter2");
+    }
+
+    @Test
+    void anEmptyFileMeansPlaintext() throws IOException {
+        assertThat(read("").description()).isEmpty();
+    }
+
+    @Test
+    void aMissingFileIsNamed() {
+        Path missing = directory.resolve("missing");
+        assertThatThrownBy(() -> ClientSettings.read(missing))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessage("no such file: " + missing);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "security.protocol=TLS | security.protocol",
+                "security.protocol=SSL;ssl.truststore.location=absent.jks | absent.jks",
+                "security.protocol=SASL_PLAINTEXT | JAAS",
+                "zookeeper.set.acl=true | zookeeper.set.acl"
+            })
+    void aWrongSettingIsNamedWithItsFile(String lines, String named) {
+        assertThatThrownBy(() -> read(lines.replace(';', '\n')))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContainingAll("client.properties", named);
+    }
+
+    @Test
+    void theErrorAboutAJaasEntryQuotesNothingOfIt() {
+        assertThatThrownBy(() -> read(LOGIN + "password=two hunter2;"))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining("sasl.jaas.config")
+                .hasMessageNotContaining("hunter2")
+                .hasNoCause();
+    }
+
+    private ClientSettings read(String text) throws IOException {
+        return ClientSettings.read(Files.writeString(directory.resolve("client.properties"), text));
+    }
+}

@@ -8,7 +8,6 @@ import io.regent.broker.security.store.SharedStore;
 import io.regent.broker.security.store.ZnodeLayout;
 import io.regent.broker.security.token.Token;
 import io.regent.broker.security.token.TokenLayout;
-import io.regent.controller.zk.client.Chroot;
 import io.regent.controller.zk.client.Curators;
 import io.regent.controller.zk.client.ZkSettings;
 import java.io.IOException;
@@ -45,15 +44,12 @@ public final class SharedStores {
 
     private static <K, V> SharedStore<K, V> open(String contents, ZnodeLayout<K, V> layout, ZkSettings settings) {
         try {
-            if (!settings.chroot().isEmpty()) {
-                Chroot.create(settings);
-            }
             CuratorFramework curator = Curators.connect(
                     settings.connect(),
                     settings.sessionTimeoutMs(),
                     settings.connectionTimeoutMs(),
                     settings.security());
-            return new ZkSharedStore<>(contents, layout, curator, settings, Time.SYSTEM);
+            return new ZkSharedStore<>(contents, layout, new CuratorBatches(curator, settings), Time.SYSTEM);
         } catch (IOException | java.util.concurrent.TimeoutException e) {
             throw new StartupException("cannot load the " + contents + " from ZooKeeper: " + e.getMessage());
         } catch (InterruptedException e) {

@@ -4,11 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.metadata.authorizer.ClusterMetadataAuthorizer;
-import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ZkConfigs;
@@ -21,9 +19,6 @@ public final class AuthorizerKeys {
     private static final String CLASS_NAME = ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG;
     private static final String REMOVED = "kafka.security.auth.SimpleAclAuthorizer";
     private static final String ZOOKEEPER_PREFIX = "authorizer.";
-
-    private static final Set<String> OF_BUILT_IN =
-            Set.of(StandardAuthorizer.SUPER_USERS_CONFIG, StandardAuthorizer.ALLOW_EVERYONE_IF_NO_ACL_IS_FOUND_CONFIG);
 
     /** The keys of the cluster's ZooKeeper by the keys that override them for the ACLs. */
     private static final Map<String, String> OVERRIDES = overrides();
@@ -52,11 +47,6 @@ public final class AuthorizerKeys {
             }
         });
         return own;
-    }
-
-    /** Whether the configured authorizer is known to read this key. */
-    static boolean isRead(String key, AbstractConfig config) {
-        return !name(config).isEmpty() && (OF_BUILT_IN.contains(key) || OVERRIDES.containsKey(key));
     }
 
     /** Whether the authorizer is a class of others, which may read any key. */

@@ -73,7 +73,7 @@ public final class ConfigWarnings {
                 warnings.add(key + " has no effect: " + ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG
                         + " is not set, so everyone may do everything");
             }
-        } else if (definition == null && !PluginClasses.isOfBuiltIn(key) && !AuthorizerKeys.isRead(key, config)) {
+        } else if (definition == null && !PluginClasses.isOfBuiltIn(key)) {
             warnings.add("Unknown configuration key " + key + " has no effect"
                     + (PluginClasses.mayRead(key, config) ? ", unless a plug-in reads it" : ""));
         } else if (definition != null

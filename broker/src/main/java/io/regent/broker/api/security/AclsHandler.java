@@ -51,7 +51,10 @@ public record AclsHandler(Optional<Authorizer> authorizer) {
     private RequestHandler ifEnabled(BiConsumer<Request, Authorizer> handler) {
         return request -> authorizer.ifPresentOrElse(
                 present -> handler.accept(request, present),
-                () -> request.fail(new SecurityDisabledException("No Authorizer is configured on the broker")));
+                () -> request.fail(new SecurityDisabledException(
+                        request.apiKey() == ApiKeys.DESCRIBE_ACLS
+                                ? "No Authorizer is configured on the broker"
+                                : "No Authorizer is configured.")));
     }
 
     private static void describe(Request request, Authorizer authorizer) {

@@ -37,8 +37,11 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
  * <p>One thread changes it, at a cost in proportion to the change; any thread reads it without a lock.
  */
 final class AclTable {
-    static final String SUPER_USERS = StandardAuthorizer.SUPER_USERS_CONFIG;
-    static final String ALLOW_EVERYONE = StandardAuthorizer.ALLOW_EVERYONE_IF_NO_ACL_IS_FOUND_CONFIG;
+    private static final String SUPER_USERS = StandardAuthorizer.SUPER_USERS_CONFIG;
+    private static final String ALLOW_EVERYONE = StandardAuthorizer.ALLOW_EVERYONE_IF_NO_ACL_IS_FOUND_CONFIG;
+
+    /** The character that follows {@code *}. */
+    private static final char AFTER_WILDCARD = '+';
 
     private final StandardAuthorizer decisions = new StandardAuthorizer();
     private final Set<KafkaPrincipal> superUsers;
@@ -108,7 +111,10 @@ final class AclTable {
 
     private void add(AclBinding acl) {
         Uuid id = new Uuid(0, ++lastId);
-        decisions.addAcl(id, StandardAcl.fromAclBinding(acl));
+        boolean wildcard = acl.pattern().patternType() == PatternType.LITERAL
+                && acl.pattern().name().equals(ResourcePattern.WILDCARD_RESOURCE);
+        decisions.addAcl(
+                id, StandardAcl.fromAclBinding(wildcard ? acl : new AclBinding(escaped(acl.pattern()), acl.entry())));
         byPrincipal
                 .computeIfAbsent(acl.entry().principal(), principal -> new ConcurrentHashMap<>())
                 .put(acl, id);
@@ -122,6 +128,17 @@ final class AclTable {
         }
     }
 
+    /**
+     * Makes every name sort after the wildcard, and keeps what is a prefix of what. With names that sort before it, StandardAuthorizer
+     * 3.9.2 throws or loops forever: an ACL for the group {@code $Other} is enough to hang a request for {@code $Default}.
+     */
+    private static ResourcePattern escaped(ResourcePattern resource) {
+        String name = resource.name();
+        return name.isEmpty() || name.charAt(0) > AFTER_WILDCARD
+                ? resource
+                : new ResourcePattern(resource.resourceType(), AFTER_WILDCARD + name, resource.patternType());
+    }
+
     int size() {
         return decisions.aclCount();
     }
@@ -133,7 +150,7 @@ final class AclTable {
                 actions.stream()
                         .map(action -> new Action(
                                 action.operation(),
-                                action.resourcePattern(),
+                                escaped(action.resourcePattern()),
                                 action.resourceReferenceCount(),
                                 false,
                                 false))

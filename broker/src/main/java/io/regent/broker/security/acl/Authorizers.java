@@ -89,7 +89,7 @@ public final class Authorizers {
             Server server,
             Supplier<SharedStore<ResourcePattern, Set<AccessControlEntry>>> store,
             Scheduler scheduler) {
-        AbstractConfig config = dynamic.layers().fixed();
+        AbstractConfig config = dynamic.layers().effective();
         String name = Objects.requireNonNullElse(config.getString(KEY), "");
         if (name.isEmpty()) {
             return Optional.empty();

@@ -21,6 +21,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
@@ -118,9 +119,13 @@ final class StoredAclAuthorizer implements Authorizer {
 
     /** A filter for one resource yields it even if it has no ACLs here: a tool may have failed between its write and its notification. */
     private Stream<ResourcePattern> resources(ResourcePatternFilter filter) {
-        return filter.matchesAtMostOne()
-                ? Stream.of(new ResourcePattern(filter.resourceType(), filter.name(), filter.patternType()))
-                : table.resources().stream().filter(filter::matches);
+        if (!filter.matchesAtMostOne()) {
+            return table.resources().stream().filter(filter::matches);
+        }
+        // The pattern type may still be ANY.
+        return Stream.of(PatternType.LITERAL, PatternType.PREFIXED)
+                .map(pattern -> new ResourcePattern(filter.resourceType(), filter.name(), pattern))
+                .filter(filter::matches);
     }
 
     @Override

@@ -65,6 +65,11 @@ public record BrokerRegistration(
         return endpoints.stream().filter(e -> e.listener().equals(listener)).findFirst();
     }
 
+    /** The same registration with these endpoints. */
+    public BrokerRegistration withEndpoints(List<Endpoint> newEndpoints) {
+        return new BrokerRegistration(id, epoch, newEndpoints, rack, jmxPort, features, timestampMs, version, mark);
+    }
+
     /** The same registration with this broker epoch. */
     public BrokerRegistration withEpoch(long newEpoch) {
         return new BrokerRegistration(id, newEpoch, endpoints, rack, jmxPort, features, timestampMs, version, mark);

@@ -1,5 +1,6 @@
 package io.regent.broker.cluster;
 
+import io.regent.metadata.Endpoint;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
 import io.regent.controller.zk.client.ZkSession;
@@ -64,6 +65,12 @@ public final class NodeRegistration implements AutoCloseable {
         if (config.controllerPreferred()) {
             StartupCalls.await(preferred.register(node));
         }
+    }
+
+    /** As {@link BrokerRegistrar#advertise}. Any thread. */
+    public void advertise(List<Endpoint> endpoints) {
+        registrar.advertise(endpoints);
+        preferred.advertise(endpoints);
     }
 
     /** Checks that no node of the other kind has the id. Within one kind, {@link BrokerRegistrar} ensures that. */

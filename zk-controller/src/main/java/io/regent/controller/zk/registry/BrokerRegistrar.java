@@ -1,5 +1,6 @@
 package io.regent.controller.zk.registry;
 
+import io.regent.metadata.Endpoint;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
@@ -84,6 +85,9 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /** The epoch of a registration that has to be replaced, even if this session holds it. */
     private long obsoleteEpoch = -1;
 
+    /** Whether the znode may still have the endpoints from before {@link #advertise}. */
+    private boolean outdated;
+
     private int immediateRetries;
 
     /**
@@ -124,6 +128,20 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         session.thread().execute(() -> {
             if (wanted != null) {
                 renewalRequested = true;
+                check();
+            }
+        });
+    }
+
+    /**
+     * Changes the endpoints in the registration, which keeps its epoch. While ZooKeeper cannot be reached, the change waits. Does
+     * nothing before {@link #register}. Any thread.
+     */
+    public void advertise(List<Endpoint> endpoints) {
+        session.thread().execute(() -> {
+            if (wanted != null && !wanted.endpoints().equals(endpoints)) {
+                wanted = wanted.withEndpoints(endpoints);
+                outdated = true;
                 check();
             }
         });
@@ -265,7 +283,11 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             obsoleteEpoch = ownEpoch.orElse(-1L);
         }
         if (ownEpoch.isPresent() && ownEpoch.get() != obsoleteEpoch) {
-            held(handle, ownEpoch.get());
+            if (outdated) {
+                rewrite(handle, registration.orElseThrow());
+            } else {
+                held(handle, ownEpoch.get());
+            }
             return;
         }
         if (epoch >= 0) {
@@ -279,6 +301,17 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         } else {
             waitForOther(handle, registration.get());
         }
+    }
+
+    private void rewrite(ZkHandle handle, Znode own) {
+        BrokerRegistration written = wanted;
+        Calls.then(
+                handle.multi(List.of(Op.setData(path(), BrokerZnode.encode(written), own.version()))),
+                results -> {
+                    outdated = !wanted.equals(written);
+                    held(handle, own.czxid());
+                },
+                failure -> failed(handle, failure));
     }
 
     /** A registration that is newer than ours is from another broker with the same id and addresses. */

@@ -48,6 +48,8 @@ import io.regent.broker.replica.control.AlterPartitionSender;
 import io.regent.broker.replica.control.ControllerEpochGuard;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.security.acl.Authorizers;
+import io.regent.broker.security.tls.CertificateChecks;
+import io.regent.broker.security.tls.CertificateExpiry;
 import io.regent.broker.security.token.DelegationTokens;
 import io.regent.broker.time.MonotonicTime;
 import io.regent.broker.txn.ProducerIds;
@@ -59,12 +61,15 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.RegistrationMark;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.metrics.Metrics;
@@ -90,7 +95,8 @@ import org.apache.kafka.server.util.KafkaScheduler;
 final class BrokerAssembly {
     /** What {@link BrokerServer} needs of a broker that has started. */
     record Running(
-            BrokerRegistration registration,
+            int id,
+            Supplier<List<Endpoint>> endpoints,
             MetadataCache metadata,
             LocalControllerNode controller,
             BrokerMetrics metrics,
@@ -111,7 +117,12 @@ final class BrokerAssembly {
         }
     }
 
-    private record Configuration(DynamicConfig dynamic, ConfigStore store, ConfigFeeds feeds) {}
+    private record Configuration(DynamicConfig dynamic, ConfigStore store, ConfigFeeds feeds) {
+        /** With the dynamic values. */
+        BrokerConfig current() {
+            return (BrokerConfig) dynamic.layers().effective();
+        }
+    }
 
     private record Coordinators(LocalGroupCoordinator groups, TransactionCoordinator transactions) {}
 
@@ -137,20 +148,23 @@ final class BrokerAssembly {
 
     /** Starts everything. Returns when the broker is registered and handles requests. */
     Running start() {
-        // ZooKeeper is read in the background, while the ports are bound and the log directories are locked.
+        // ZooKeeper is read in the background, while the server is created and the log directories are locked.
         CompletableFuture<ClusterConnection> connecting = connectToZooKeeper();
         CompletableFuture<InitialState> reading = connecting.thenCompose(cluster -> InitialState.read(config, cluster));
         Policies policies = loadPlugins();
-        RequestServer server = bindListeners();
+        RequestServer server = parts.keep("listeners", new RequestServer(PartSettings.network(config)));
         Storage storage = lockLogDirs();
         InitialState initial = StartupCalls.await(reading);
         ClusterConnection cluster = connecting.join();
 
+        int brokerId = BrokerIdentity.decide(config, cluster.znodes());
+        Configuration configuration = followConfig(brokerId, cluster, initial, storage);
+        bindListeners(server, configuration.current());
         Metrics sensors = openSensors(server);
-        Member self = identify(cluster, server, storage, sensors);
+        Member self = identify(brokerId, configuration.current(), cluster, server, storage, sensors);
+        DynamicListeners listeners = followListeners(self, configuration, server, storage, sensors);
         // The controller reads the topics in the background, while the logs are opened.
         LocalControllerNode controller = createController(self);
-        Configuration configuration = followConfig(self, initial, server, storage);
         followQuotas(self, configuration, server, sensors);
         Optional<Authorizer> authorizer = startAuthorizer(self, configuration, server, storage);
         Optional<DelegationTokens> tokens = startTokens(storage);
@@ -183,10 +197,17 @@ final class BrokerAssembly {
         parts.push("fetch sessions", apis);
         Faults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
-        registerAndServe(self, storage, server, controller, apis);
+        registerAndServe(self, storage, server, listeners, controller, apis);
         startReporters(self, configuration, sensors);
         Runnable controlledShutdown = () -> handOverLeaders(self, replicas, channel);
-        return new Running(self.registration(), metadata, controller, self.metrics(), controlledShutdown, faults);
+        return new Running(
+                self.id(),
+                self.registrar()::advertised,
+                metadata,
+                controller,
+                self.metrics(),
+                controlledShutdown,
+                faults);
     }
 
     private CompletableFuture<ClusterConnection> connectToZooKeeper() {
@@ -204,12 +225,22 @@ final class BrokerAssembly {
         return parts.keep("policies", new Policies(config));
     }
 
-    /** Must come before the registration, which relies on the broker holding its ports. */
-    private RequestServer bindListeners() {
-        RequestServer server = parts.keep("listeners", new RequestServer(PartSettings.network(config, config)));
+    /** Comes after the dynamic configuration, which may replace listeners and stores, and before the registration, which relies on the ports. */
+    private void bindListeners(RequestServer server, BrokerConfig current) {
+        DynamicListeners.report(CertificateChecks.of(current, Instant.now()));
         server.authenticateWith(credentials);
-        server.bind();
-        return server;
+        server.bind(PartSettings.network(current));
+    }
+
+    private DynamicListeners followListeners(
+            Member self, Configuration configuration, RequestServer server, Storage storage, Metrics sensors) {
+        CertificateExpiry expiry = new CertificateExpiry(sensors, InstantSource.system());
+        long intervalMs = CertificateExpiry.WARNING_INTERVAL.toMillis();
+        var unused = storage.scheduler().schedule("certificate-expiry", expiry::warn, intervalMs, intervalMs);
+        DynamicListeners listeners =
+                new DynamicListeners(configuration.current(), server, self.outgoing(), self.registrar(), expiry);
+        configuration.dynamic().addListener(listeners);
+        return listeners;
     }
 
     private Storage lockLogDirs() {
@@ -229,16 +260,21 @@ final class BrokerAssembly {
         return sensors;
     }
 
-    private Member identify(ClusterConnection cluster, RequestServer server, Storage storage, Metrics sensors) {
-        int brokerId = BrokerIdentity.decide(config, cluster.znodes());
+    private Member identify(
+            int brokerId,
+            BrokerConfig current,
+            ClusterConnection cluster,
+            RequestServer server,
+            Storage storage,
+            Metrics sensors) {
         storage.logs().claim(brokerId, cluster.clusterId());
-        BrokerRegistration registration = BrokerIdentity.registration(brokerId, config, server::boundPort);
+        BrokerRegistration registration = BrokerIdentity.registration(brokerId, current, server::boundPort);
         BrokerMetrics metrics =
                 parts.keep("broker metrics", new BrokerMetrics(cluster.clusterId(), cluster.connection()));
         String id = Integer.toString(brokerId);
         AppInfoParser.registerAppInfo("kafka.server", id, sensors, Time.SYSTEM.milliseconds());
         parts.push("app-info bean", () -> AppInfoParser.unregisterAppInfo("kafka.server", id, sensors));
-        OutgoingSecurity outgoing = parts.keep("outgoing security", OutgoingSecurity.of(config));
+        OutgoingSecurity outgoing = parts.keep("outgoing security", OutgoingSecurity.of(current));
         return new Member(cluster, registration, new NodeRegistration(config, cluster), outgoing, metrics);
     }
 
@@ -251,13 +287,14 @@ final class BrokerAssembly {
         return controller;
     }
 
-    private Configuration followConfig(Member self, InitialState initial, RequestServer server, Storage storage) {
+    private Configuration followConfig(int brokerId, ClusterConnection cluster, InitialState initial, Storage storage) {
         ExecutorService changes = startExecutor("config-changes");
-        ConfigStore store = new ZkConfigStore(new EntityConfigs(self.cluster().session()), changes);
+        ConfigStore store = new ZkConfigStore(new EntityConfigs(cluster.session()), changes);
         DynamicConfig dynamic = new DynamicConfig(config, new DynamicKeys(BrokerConfig.definitions()), config::with);
-        ConfigFeeds feeds = new ConfigFeeds(self.cluster(), initial, changes);
-        feeds.brokerSettings(self.id(), dynamic);
-        PartSettings.follow(config, dynamic, server, storage.scheduler(), storage.logs());
+        ConfigFeeds feeds = new ConfigFeeds(cluster, initial, changes);
+        feeds.encryptPasswordsAgain(brokerId, dynamic.passwords(), store);
+        feeds.brokerSettings(brokerId, dynamic);
+        PartSettings.follow(config, dynamic, storage.scheduler(), storage.logs());
         return new Configuration(dynamic, store, feeds);
     }
 
@@ -458,10 +495,17 @@ final class BrokerAssembly {
     }
 
     private void registerAndServe(
-            Member self, Storage storage, RequestServer server, LocalControllerNode controller, BrokerApis apis) {
+            Member self,
+            Storage storage,
+            RequestServer server,
+            DynamicListeners listeners,
+            LocalControllerNode controller,
+            BrokerApis apis) {
         // The controller's requests contain the broker epoch, so this broker must know it before it handles them.
         RegistrationMark mark = new RegistrationMark(storage.logs().previousBrokerEpoch());
         self.registrar().register(self.registration().withMark(mark));
+        // The listeners may have changed while the logs were recovered.
+        listeners.advertise();
         // Peers notice when the listeners close. The registration must be gone by then, or they declare this broker
         // dead.
         parts.push("registration", self.registrar());

@@ -114,7 +114,7 @@ public final class BrokerServer {
     }
 
     public int brokerId() {
-        return running.registration().id();
+        return running.id();
     }
 
     /** The node's id and its role in the cluster, for messages. */
@@ -131,7 +131,7 @@ public final class BrokerServer {
 
     /** The addresses for clients, as {@code LISTENER://host:port}. */
     public List<String> listeners() {
-        return running.registration().endpoints().stream()
+        return running.endpoints().get().stream()
                 .map(Endpoint::connectionString)
                 .toList();
     }

@@ -4,7 +4,6 @@ import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.network.NetworkSettings;
-import io.regent.broker.network.RequestServer;
 import io.regent.broker.replica.control.ReplicaManager;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.server.config.QuotaConfigs;
@@ -16,8 +15,8 @@ import org.apache.kafka.server.util.KafkaScheduler;
 final class PartSettings {
     private PartSettings() {}
 
-    static NetworkSettings network(BrokerConfig fixed, AbstractConfig current) {
-        return NetworkSettings.of(current, fixed.listeners(), fixed.interBrokerListenerName());
+    static NetworkSettings network(BrokerConfig current) {
+        return NetworkSettings.of(current, current.listeners(), current.interBrokerListenerName());
     }
 
     static LogManagerSettings logs(BrokerConfig fixed, AbstractConfig current) {
@@ -25,13 +24,7 @@ final class PartSettings {
         return fixed.hasBrokerRole() ? settings : settings.withoutLogDirs();
     }
 
-    static void follow(
-            BrokerConfig fixed,
-            DynamicConfig dynamic,
-            RequestServer server,
-            KafkaScheduler scheduler,
-            LogManager logs) {
-        dynamic.addListener(now -> server.reconfigure(network(fixed, now.effective())));
+    static void follow(BrokerConfig fixed, DynamicConfig dynamic, KafkaScheduler scheduler, LogManager logs) {
         dynamic.addListener(
                 now -> scheduler.resizeThreadPool(now.effective().getInt(ServerConfigs.BACKGROUND_THREADS_CONFIG)));
         dynamic.addListener(now -> logs.reconfigure(logs(fixed, now.effective())));

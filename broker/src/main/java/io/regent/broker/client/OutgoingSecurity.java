@@ -36,7 +36,7 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
     /** These two are for the connections of the controller and the failure detector, which Netty makes. */
     private final Optional<SaslClients> logins;
 
-    private volatile Optional<TlsContext> tls;
+    private final Optional<TlsContext> tls;
 
     private OutgoingSecurity(
             ListenerName listener,
@@ -110,9 +110,7 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
         if (tls.isPresent() && channels instanceof Reconfigurable stores) {
             Map<String, Object> values = ListenerValues.of(current, listener);
             stores.reconfigure(values);
-            TlsContext old = tls.get();
-            tls = Optional.of(TlsContext.client(values));
-            old.close();
+            tls.get().renew(values);
         }
     }
 

@@ -54,21 +54,26 @@ public final class BrokerIdentity {
     /** @param boundPort returns the port to which a listener is bound, which replaces an advertised port 0 */
     public static BrokerRegistration registration(
             int brokerId, BrokerConfig config, ToIntFunction<ListenerName> boundPort) {
-        List<Endpoint> endpoints = config.advertisedListeners().stream()
+        return new BrokerRegistration(
+                brokerId,
+                -1,
+                endpoints(config.advertisedListeners(), boundPort),
+                config.rack(),
+                Integer.getInteger("com.sun.management.jmxremote.port", -1),
+                Map.of(),
+                System.currentTimeMillis(),
+                BrokerZnode.CURRENT_VERSION);
+    }
+
+    /** @param boundPort as for {@link #registration} */
+    public static List<Endpoint> endpoints(
+            List<org.apache.kafka.common.Endpoint> listeners, ToIntFunction<ListenerName> boundPort) {
+        return listeners.stream()
                 .map(advertised -> {
                     ListenerName name = ListenerConfig.nameOf(advertised);
                     int port = advertised.port() == 0 ? boundPort.applyAsInt(name) : advertised.port();
                     return new Endpoint(name.value(), advertised.securityProtocol().name, advertised.host(), port);
                 })
                 .toList();
-        return new BrokerRegistration(
-                brokerId,
-                -1,
-                endpoints,
-                config.rack(),
-                Integer.getInteger("com.sun.management.jmxremote.port", -1),
-                Map.of(),
-                System.currentTimeMillis(),
-                BrokerZnode.CURRENT_VERSION);
     }
 }

@@ -1,9 +1,13 @@
 package io.regent.broker.cluster;
 
+import com.google.common.collect.Maps;
+import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.config.StoredPasswords;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.quota.ClientQuotas;
 import io.regent.controller.zk.registry.ConfigChangeWatcher;
+import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.controller.zk.registry.VersionedConfigReader;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.ArrayList;
@@ -13,6 +17,8 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.server.util.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the parts of a broker up to date with the configuration in ZooKeeper: broker settings, topics, quotas and credentials.
@@ -20,6 +26,8 @@ import org.apache.kafka.server.util.Scheduler;
  * <p>Set up by the thread that starts the broker. After {@link #start} it reacts to changes on its own.
  */
 public final class ConfigFeeds {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigFeeds.class);
+
     /** How often configuration that could not be read is read again. */
     private static final long RETRY_MS = 5_000;
 
@@ -45,6 +53,22 @@ public final class ConfigFeeds {
                 new EntityConfigCache(EntityType.BROKERS, reader, new BrokerConfigFeed(brokerId, config, stored));
         feed.add(initial.brokerConfigs());
         feeds.add(feed);
+    }
+
+    /** Replaces this broker's stored passwords that are encrypted with {@code password.encoder.old.secret}. Blocks. */
+    public void encryptPasswordsAgain(int brokerId, StoredPasswords passwords, ConfigStore store) {
+        String name = Integer.toString(brokerId);
+        VersionedConfig stored = initial.brokerConfigs().get(name);
+        Map<String, String> replacements = stored == null ? Map.of() : passwords.replacements(stored.overrides());
+        if (!replacements.isEmpty()) {
+            StartupCalls.await(store.change(
+                    EntityType.BROKERS,
+                    name,
+                    values -> Maps.transformValues(values, value -> replacements.getOrDefault(value, value))));
+            LOG.info(
+                    "Encrypted {} stored passwords with the new secret; password.encoder.old.secret can be removed",
+                    replacements.size());
+        }
     }
 
     /** Applies quotas and SCRAM credentials. What is set for users is in force when this returns. */

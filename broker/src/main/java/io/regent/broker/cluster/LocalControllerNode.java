@@ -32,6 +32,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.network.ListenerName;
@@ -52,7 +53,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     private final Consumer<Runnable> networkThreads;
     private final Optional<JitWarmUp> warmUp;
     private final MetadataCache metadata;
-    private final Node self;
+    private final Supplier<Node> self;
     private final ListenerName interBroker;
 
     /**
@@ -65,7 +66,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
             Consumer<Runnable> networkThreads,
             Optional<JitWarmUp> warmUp,
             MetadataCache metadata,
-            Node self,
+            Supplier<Node> self,
             ListenerName interBroker) {
         this.node = node;
         this.networkThreads = networkThreads;
@@ -130,7 +131,13 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                         store::cachedPartitions))
                 : Optional.empty();
         node.onSuspected(nodeRegistration::suspected);
-        return new LocalControllerNode(node, networkThreads, warmUp, metadata, self, interBroker);
+        return new LocalControllerNode(
+                node,
+                networkThreads,
+                warmUp,
+                metadata,
+                () -> node(registration.withEndpoints(nodeRegistration.advertised()), interBroker),
+                interBroker);
     }
 
     /** As Kafka's brokers of this version set {@code /feature} up; below 2.7 they know nothing of features. */
@@ -235,6 +242,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         if (id.isEmpty()) {
             return Optional.empty();
         }
-        return id.getAsInt() == self.id() ? Optional.of(self) : now.node(id.getAsInt(), interBroker);
+        Node own = self.get();
+        return id.getAsInt() == own.id() ? Optional.of(own) : now.node(id.getAsInt(), interBroker);
     }
 }

@@ -1,6 +1,5 @@
 package io.regent.broker.cluster;
 
-import io.regent.metadata.Endpoint;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
 import io.regent.controller.zk.client.ZkSession;
@@ -8,6 +7,7 @@ import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import java.util.List;
@@ -40,6 +40,7 @@ public final class NodeRegistration implements AutoCloseable {
     private final BrokerRegistrar registrar;
     private final BrokerRegistrar preferred;
     private volatile boolean removed;
+    private volatile List<Endpoint> advertised = List.of();
 
     public NodeRegistration(BrokerConfig config, ClusterConnection cluster) {
         this.config = config;
@@ -69,8 +70,14 @@ public final class NodeRegistration implements AutoCloseable {
 
     /** As {@link BrokerRegistrar#advertise}. Any thread. */
     public void advertise(List<Endpoint> endpoints) {
+        advertised = List.copyOf(endpoints);
         registrar.advertise(endpoints);
         preferred.advertise(endpoints);
+    }
+
+    /** The endpoints that were last passed to {@link #advertise}. Any thread. */
+    public List<Endpoint> advertised() {
+        return advertised;
     }
 
     /** Checks that no node of the other kind has the id. Within one kind, {@link BrokerRegistrar} ensures that. */

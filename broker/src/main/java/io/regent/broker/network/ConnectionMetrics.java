@@ -18,6 +18,12 @@ record ConnectionMetrics(Sensor created, Sensor closed) {
                 meter(metrics, "connection-creation", listener), meter(metrics, "connection-close", listener));
     }
 
+    void unregister(Metrics metrics, ListenerName listener) {
+        metrics.removeMetric(name("connection-count", listener));
+        metrics.removeSensor(created.name());
+        metrics.removeSensor(closed.name());
+    }
+
     private static Sensor meter(Metrics metrics, String name, ListenerName listener) {
         Sensor sensor = metrics.sensor(name + ":" + listener.value());
         sensor.add(new Meter(name(name + "-rate", listener), name(name + "-total", listener)));

@@ -32,6 +32,9 @@ final class ListenerThreads {
     private final EventLoop acceptor;
     private final List<EventLoop> loops = new ArrayList<>();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    /** A listener may be removed while the broker runs. */
+    private volatile boolean ending;
+
     private int turn;
 
     ListenerThreads(ListenerSettings listener, SocketTransport transport, IdleMetrics idle) {
@@ -43,8 +46,13 @@ final class ListenerThreads {
     }
 
     private EventLoop newLoop(ThreadFactory factory) {
+        ThreadFactory watched = task -> {
+            Thread thread = factory.newThread(task);
+            essential.watch(thread, () -> !ending);
+            return thread;
+        };
         return new MultiThreadIoEventLoopGroup(
-                        1, essential.watching(factory), transport.ioHandlers().get())
+                        1, watched, transport.ioHandlers().get())
                 .next();
     }
 
@@ -85,6 +93,7 @@ final class ListenerThreads {
 
     /** Starts to shut down all threads, and returns their termination futures. */
     synchronized List<Future<?>> shutDown() {
+        ending = true;
         return all().<Future<?>>map(ListenerThreads::shutDown).toList();
     }
 

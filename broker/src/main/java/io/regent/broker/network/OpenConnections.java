@@ -28,6 +28,10 @@ final class OpenConnections {
         metrics.put(listener, ConnectionMetrics.register(sensors, listener, () -> count(listener)));
     }
 
+    void stopMeasuring(ListenerName listener, Metrics sensors) {
+        metrics.remove(listener).unregister(sensors, listener);
+    }
+
     /** Keeps a connection until it is closed. */
     void add(Channel channel, ListenerSettings listener, Connection connection) {
         Optional<ConnectionMetrics> measured = Optional.ofNullable(metrics.get(listener.name()));

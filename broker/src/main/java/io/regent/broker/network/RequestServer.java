@@ -1,24 +1,17 @@
 package io.regent.broker.network;
 
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketChannelConfig;
-import io.netty.util.concurrent.Future;
 import io.regent.broker.network.login.ListenerSecurity;
 import io.regent.broker.network.memory.SlowTransfers;
 import io.regent.broker.network.transport.IdleTimeout;
 import io.regent.broker.network.transport.LimitedReads;
 import io.regent.broker.network.transport.OutboundSizeEstimator;
 import io.regent.broker.network.transport.SocketTransport;
+import io.regent.broker.security.tls.TlsContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.nio.channels.UnresolvedAddressException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RequestServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RequestServer.class);
-    private static final long SHUTDOWN_TIMEOUT_MS = ListenerThreads.SHUTDOWN_TIMEOUT_MS;
     private static final long IDLE_INTERVAL_MS = 1_000;
     private static final int ALLOCATOR_PAGE_BYTES = 8192;
     /**
@@ -58,13 +50,11 @@ public final class RequestServer implements AutoCloseable {
 
     private final SocketTransport transport;
     private final ConnectionQuotas quotas;
-    private final Map<ListenerName, ListenerThreads> threads = new LinkedHashMap<>();
     private final PooledByteBufAllocator allocator;
     private final RequestMetrics metrics = new RequestMetrics();
     private final IdleMetrics idle = new IdleMetrics();
     private final SlowTransfers transfers;
-    private final Map<ListenerName, Channel> bound = new LinkedHashMap<>();
-    private final Map<ListenerName, ListenerSecurity> securities = new ConcurrentHashMap<>();
+    private final Map<ListenerName, BoundListener> bound = new ConcurrentHashMap<>();
     private final OpenConnections connections = new OpenConnections();
     private final AtomicLong connectionNumber = new AtomicLong();
     private volatile NetworkSettings settings;
@@ -73,6 +63,8 @@ public final class RequestServer implements AutoCloseable {
     private volatile CredentialProvider credentials = newCredentials();
     private volatile TrafficLimits limits = TrafficLimits.NONE;
     private volatile Optional<Authorizer> authorizer = Optional.empty();
+    private Optional<Metrics> sensors = Optional.empty();
+    private boolean closed;
 
     public RequestServer(NetworkSettings settings) {
         this(settings, SocketTransport.preferred());
@@ -87,8 +79,6 @@ public final class RequestServer implements AutoCloseable {
         this.transport = transport;
         this.transfers = transfers;
         this.quotas = new ConnectionQuotas(settings);
-        settings.listeners()
-                .forEach(listener -> threads.put(listener.name(), new ListenerThreads(listener, transport, idle)));
         this.allocator = allocator(settings.numNetworkThreads());
     }
 
@@ -114,34 +104,59 @@ public final class RequestServer implements AutoCloseable {
      *
      * @throws KafkaException naming the listener and the address that cannot be bound; no listener stays bound then
      */
-    public void bind() {
-        for (ListenerSettings listener : settings.listeners()) {
-            ListenerName name = listener.name();
-            Endpoint endpoint = listener.endpoint();
-            securities.put(name, new ListenerSecurity(listener.security(), credentials, () -> handler.apiVersions()));
-            ChannelFuture future =
-                    listeningSocket(name).bind(addressOf(endpoint)).awaitUninterruptibly();
-            if (!future.isSuccess()) {
-                close();
-                String where = "Listener " + name.value() + " cannot bind to " + describe(endpoint) + ": ";
-                throw new KafkaException(where + reasonOf(future.cause()), future.cause());
-            }
-            bound.put(name, future.channel());
-            LOG.debug(
-                    "Listener {} is bound to {} ({})",
-                    name.value(),
-                    future.channel().localAddress(),
-                    transport.name());
+    public synchronized void bind() {
+        try {
+            settings.listeners().forEach(this::bind);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
         }
+    }
+
+    /** As {@link #bind()}, with settings that were not known when the server was created. */
+    public synchronized void bind(NetworkSettings current) {
+        settings = current;
+        quotas.configure(current);
+        bind();
+    }
+
+    private void bind(ListenerSettings listener) {
+        ListenerSecurity security = newSecurity(listener);
+        BoundListener added = new BoundListener(
+                listener.endpoint(),
+                transport.serverChannel().get(),
+                new ListenerThreads(listener, transport, idle),
+                security);
+        added.bind(settings);
+        bound.put(listener.name(), added);
+        LOG.debug(
+                "Listener {} is bound to {} ({})",
+                listener.name().value(),
+                added.socket().localAddress(),
+                transport.name());
+    }
+
+    private ListenerSecurity newSecurity(ListenerSettings listener) {
+        return new ListenerSecurity(listener.security(), credentials, () -> handler.apiVersions());
+    }
+
+    public boolean isBound(ListenerName listener) {
+        return bound.containsKey(listener);
     }
 
     /** The port that a listener is bound to, also when it is configured with port 0. */
     public int boundPort(ListenerName listener) {
-        Channel channel = bound.get(listener);
-        if (channel == null) {
+        BoundListener found = bound.get(listener);
+        if (found == null) {
             throw new IllegalArgumentException("listener " + listener.value() + " is not bound");
         }
-        return ((InetSocketAddress) channel.localAddress()).getPort();
+        return found.port();
+    }
+
+    /** Empty unless the listener is bound and has TLS. */
+    public Optional<TlsContext> tls(ListenerName listener) {
+        return Optional.ofNullable(bound.get(listener))
+                .flatMap(found -> found.security().tls());
     }
 
     /** How many connections a listener has now. */
@@ -150,9 +165,16 @@ public final class RequestServer implements AutoCloseable {
     }
 
     /** Shows the connections of each listener in these metrics. */
-    public void measureIn(Metrics sensors) {
-        threads.keySet().forEach(listener -> connections.measure(listener, sensors));
-        securities.values().forEach(security -> security.measureIn(sensors));
+    public synchronized void measureIn(Metrics registry) {
+        sensors = Optional.of(registry);
+        bound.keySet().forEach(this::measure);
+    }
+
+    private void measure(ListenerName listener) {
+        sensors.ifPresent(registry -> {
+            connections.measure(listener, registry);
+            bound.get(listener).security().measureIn(registry);
+        });
     }
 
     /** Sets the quotas; before {@link #serve}. */
@@ -170,29 +192,94 @@ public final class RequestServer implements AutoCloseable {
         this.handler = handler;
         dispatchers = new Dispatchers(handler, settings);
         metrics.registerQueueSizes(dispatchers, connections);
-        var unused = threads.values()
-                .iterator()
-                .next()
+        // The inter-broker listener is never removed.
+        ListenerSettings lasting = settings.listeners().stream()
+                .filter(ListenerSettings::interBroker)
+                .findFirst()
+                .orElse(settings.listeners().getFirst());
+        var unused = bound.get(lasting.name())
+                .threads()
                 .acceptor()
                 .scheduleAtFixedRate(
                         () -> idle.measure(dispatchers.busyNanos(), settings.numIoThreads()),
                         IDLE_INTERVAL_MS,
                         IDLE_INTERVAL_MS,
                         TimeUnit.MILLISECONDS);
-        bound.forEach((name, socket) -> socket.pipeline()
-                .addLast(new Acceptor(
-                        name, () -> settings, quotas, limits, channel -> open(settings.listener(name), channel))));
+        bound.keySet().forEach(this::accept);
     }
 
-    /** Applies the settings that can change at run time: numbers of threads and limits of connections. Any thread may call it. */
+    private void accept(ListenerName name) {
+        BoundListener listener = bound.get(name);
+        listener.socket()
+                .pipeline()
+                .addLast(new Acceptor(
+                        name,
+                        () -> settings,
+                        quotas,
+                        limits,
+                        channel -> open(settings.listener(name), listener, channel)));
+    }
+
+    /**
+     * Sets up the security of each listener that these settings add, and discards it. Any thread may call it.
+     *
+     * @throws KafkaException if that fails
+     */
+    public void validate(NetworkSettings proposed) {
+        proposed.listeners().stream()
+                .filter(listener -> !isBound(listener.name()))
+                .forEach(listener -> newSecurity(listener).close());
+    }
+
+    /**
+     * Applies the settings that can change at run time: the set of listeners, numbers of threads and limits of connections. A listener
+     * that cannot be opened is logged and left out. Any thread may call it, except those of the listeners.
+     */
     public synchronized void reconfigure(NetworkSettings altered) {
+        if (closed) {
+            return;
+        }
+        List<Endpoint> wanted =
+                altered.listeners().stream().map(ListenerSettings::endpoint).toList();
+        // Before the settings change, since a listener's threads look it up there.
+        List.copyOf(bound.keySet()).stream()
+                .filter(name -> !wanted.contains(bound.get(name).endpoint()))
+                .forEach(this::remove);
         settings = altered;
         quotas.configure(altered);
         connections.closeBeyond(altered.connectionLimits().maxConnections());
-        threads.forEach((name, own) -> own.resize(altered.listener(name).networkThreads()));
+        bound.forEach((name, listener) ->
+                listener.threads().resize(altered.listener(name).networkThreads()));
+        altered.listeners().stream()
+                .filter(listener -> !isBound(listener.name()))
+                .forEach(this::add);
         if (dispatchers != null) {
             dispatchers.resize(altered.numIoThreads());
         }
+    }
+
+    private void add(ListenerSettings listener) {
+        ListenerName name = listener.name();
+        try {
+            bind(listener);
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "Cannot open listener {}; it is tried again at the next change of the configuration: {}",
+                    name.value(),
+                    e.getMessage());
+            return;
+        }
+        measure(name);
+        if (dispatchers != null) {
+            accept(name);
+        }
+        LOG.info("Opened listener {} on port {}", name.value(), boundPort(name));
+    }
+
+    private void remove(ListenerName name) {
+        bound.remove(name).close();
+        sensors.ifPresent(registry -> connections.stopMeasuring(name, registry));
+        LOG.info("Closed listener {} and its connections", name.value());
     }
 
     /** Direct memory of the connections' buffers, pooled or in use. */
@@ -205,24 +292,8 @@ public final class RequestServer implements AutoCloseable {
         return dispatchers.heldBytes();
     }
 
-    private Channel listeningSocket(ListenerName name) {
-        Channel socket = transport.serverChannel().get();
-        socket.config().setAutoRead(false);
-        socket.config().setOption(ChannelOption.SO_BACKLOG, settings.socketListenBacklogSize());
-        socket.config().setOption(ChannelOption.SO_REUSEADDR, true);
-        // Connections inherit it. -1 leaves a buffer's size to the operating system.
-        if (settings.socketReceiveBufferBytes() > 0) {
-            socket.config().setOption(ChannelOption.SO_RCVBUF, settings.socketReceiveBufferBytes());
-        }
-        return threads.get(name)
-                .acceptor()
-                .register(socket)
-                .syncUninterruptibly()
-                .channel();
-    }
-
     /** Starts to serve a connection that has its slot in the quotas. */
-    private void open(ListenerSettings listener, SocketChannel channel) {
+    private void open(ListenerSettings listener, BoundListener parts, SocketChannel channel) {
         InetAddress peer = channel.remoteAddress().getAddress();
         Connection connection;
         try {
@@ -237,14 +308,14 @@ public final class RequestServer implements AutoCloseable {
                     idleTimeout,
                     settings.socketRequestMaxBytes());
             configure(channel.config(), connection);
-            connection.serve(channel, securities.get(listener.name()));
+            connection.serve(channel, parts.security());
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("Failed to set up a connection from {}; closing it: {}", peer, e.toString());
             Acceptor.close(channel);
             quotas.release(listener.name(), peer);
             return;
         }
-        threads.get(listener.name()).register(channel);
+        parts.threads().register(channel);
         connections.add(channel, listener, connection);
         var unused = channel.closeFuture().addListener(closed -> quotas.release(listener.name(), peer));
         connections.closeBeyond(settings.connectionLimits().maxConnections());
@@ -276,34 +347,20 @@ public final class RequestServer implements AutoCloseable {
                 new BrokerLogins(listener.security(), authorizer)::includes);
     }
 
-    private static InetSocketAddress addressOf(Endpoint endpoint) {
-        return endpoint.host().isEmpty()
-                ? new InetSocketAddress(endpoint.port())
-                : new InetSocketAddress(endpoint.host(), endpoint.port());
-    }
-
-    private static String reasonOf(Throwable cause) {
-        boolean unresolved = cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException;
-        return unresolved ? "the host name cannot be resolved" : cause.getMessage();
-    }
-
-    private static String describe(Endpoint endpoint) {
-        return (endpoint.host().isEmpty() ? "*" : endpoint.host()) + ":" + endpoint.port();
-    }
-
     /** Runs the task on every thread that serves connections. While it blocks, new connections wait in the kernel. */
     public void executeOnNetworkThreads(Runnable task) {
-        threads.values().forEach(own -> own.executeOnEach(task));
+        bound.values().forEach(listener -> listener.threads().executeOnEach(task));
     }
 
     /** Releases the ports and closes all connections at once, without responding to the requests in progress. */
     public void disconnect() {
         releasePorts();
-        threads.values().forEach(ListenerThreads::closeConnections);
+        bound.values().forEach(listener -> listener.threads().closeConnections());
     }
 
-    private void releasePorts() {
-        bound.values().forEach(channel -> channel.close().awaitUninterruptibly(SHUTDOWN_TIMEOUT_MS));
+    private synchronized void releasePorts() {
+        closed = true;
+        bound.values().forEach(BoundListener::releasePort);
     }
 
     /** Releases the ports, waits a bounded time for the requests being handled, and closes all connections. */
@@ -313,12 +370,8 @@ public final class RequestServer implements AutoCloseable {
         if (dispatchers != null) {
             dispatchers.close();
         }
-        threads.values().forEach(ListenerThreads::closeConnections);
-        List<Future<?>> ends = new ArrayList<>();
-        threads.values().forEach(own -> ends.addAll(own.shutDown()));
-        ends.forEach(end -> end.awaitUninterruptibly(SHUTDOWN_TIMEOUT_MS));
-        securities.values().forEach(ListenerSecurity::close);
-        securities.clear();
+        bound.values().forEach(BoundListener::close);
+        bound.clear();
         metrics.close();
         idle.close();
     }

@@ -3,7 +3,7 @@ package io.regent.broker.security.tls;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.ListenerConfig;
 import io.regent.broker.config.ListenerKey;
-import java.util.HashMap;
+import io.regent.broker.security.sasl.ListenerValues;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +24,7 @@ public record ListenerStores(BrokerConfig config, ListenerName name) {
 
     /** The broker's values with the listener's own, as {@link TlsContext} takes them. A new, mutable map. */
     public Map<String, Object> values() {
-        Map<String, Object> values = new HashMap<>(config.originals());
-        values.putAll(config.valuesWithPrefixOverride(name.configPrefix()));
-        return values;
+        return ListenerValues.of(config, name);
     }
 
     boolean isInterBroker() {
@@ -47,6 +45,11 @@ public record ListenerStores(BrokerConfig config, ListenerName name) {
 
     Optional<String> file(Store store) {
         return Optional.ofNullable((String) values().get(store.key("location")));
+    }
+
+    /** The keys and files of both stores. */
+    public String describe() {
+        return describe(Store.KEYSTORE) + " and " + describe(Store.TRUSTSTORE);
     }
 
     /** The key and the file of a store; only the key if the store is inline or absent. */

@@ -1,6 +1,5 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.metadata.Endpoint;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
@@ -8,6 +7,7 @@ import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
 import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;

@@ -78,6 +78,23 @@ class BrokerRegistrarTest {
         assertThat(epochs).containsExactly(epoch);
     }
 
+    @Test
+    void newEndpointsKeepTheEpochAndSurviveANewSession() throws Exception {
+        ZooKeeperSession session = zk.session("b1");
+        BrokerRegistrar registrar = registrar(session);
+        long epoch = registrar.register(broker(19091)).get(20, TimeUnit.SECONDS);
+
+        registrar.advertise(broker(19092).endpoints());
+        registrar.advertise(broker(19093).endpoints());
+
+        await().until(() -> zk.read(PATH).equals(json(19093)));
+        assertThat(zk.stat(PATH).getCzxid()).isEqualTo(epoch);
+        assertThat(epochs).containsExactly(epoch);
+        zk.expire(session);
+        await().until(() -> epochs.size() == 2);
+        assertThat(zk.read(PATH)).isEqualTo(json(19093));
+    }
+
     // KAFKA-7165, KAFKA-6584
     @Test
     void aNewSessionRegistersWithANewEpoch() throws Exception {

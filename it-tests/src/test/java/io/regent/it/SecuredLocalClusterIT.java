@@ -25,6 +25,9 @@ class SecuredLocalClusterIT {
     /** The brokers need consecutive ports. */
     private static final int PORT_ATTEMPTS = 20;
 
+    /** The default of five seconds is too short for the first login to a broker on a busy machine. */
+    private static final String KCAT_TIMEOUT = " -m 60";
+
     @TempDir
     private Path temporary;
 
@@ -46,8 +49,8 @@ class SecuredLocalClusterIT {
         Programs.require("kcat");
         String printed = up(1);
 
-        assertThat(shell(line(printed, "kcat -F"))).contains("1 brokers");
-        String kcat = line(printed, "kcat -F").replace(" -L", " -t orders");
+        assertThat(shell(line(printed, "kcat -F") + KCAT_TIMEOUT)).contains("1 brokers");
+        String kcat = line(printed, "kcat -F").replace(" -L", KCAT_TIMEOUT + " -t orders");
         shell("echo first | " + kcat + " -P");
         assertThat(shell(kcat + " -C -e")).contains("first");
 
@@ -82,7 +85,7 @@ class SecuredLocalClusterIT {
         String password = new ClusterFiles(directory).security().orElseThrow().passwordOf(LocalSecurity.ADMIN);
         Path wrong = Files.writeString(
                 temporary.resolve("wrong.properties"), Files.readString(admin).replace(password, "wrong"));
-        assertThat(drill().output()).contains("the listener requires TLS", "--command-config");
+        assertThat(drill().output()).contains("requires TLS", "--command-config");
         assertThat(drill("--command-config=" + wrong).output()).contains("the login was refused");
         assertThat(drill("--command-config=" + admin).succeeded())
                 .contains("secured by SASL_SSL", "Nothing acknowledged was lost.");

@@ -29,10 +29,7 @@ final class ClusterTable {
         List<Integer> registered = List.of();
         String error = null;
         if (cluster.stateOf(NodeName.ZOOKEEPER) == ProcessState.RUNNING) {
-            try (ZooKeeperView view = ZooKeeperView.connect(
-                    cluster.zooKeeperConnect(),
-                    ZOOKEEPER_TIMEOUT_MS,
-                    cluster.clientSettings().zooKeeper())) {
+            try (ZooKeeperView view = cluster.viewZooKeeper(ZOOKEEPER_TIMEOUT_MS)) {
                 controller = view.controller();
                 registered = view.brokers();
             } catch (CommandFailure e) {

@@ -98,10 +98,7 @@ final class KillCommand implements Runnable {
     }
 
     private static int read(LocalCluster cluster, ToIntFunction<ZooKeeperView> value) {
-        try (ZooKeeperView view = ZooKeeperView.connect(
-                cluster.zooKeeperConnect(),
-                ZOOKEEPER_TIMEOUT_MS,
-                cluster.clientSettings().zooKeeper())) {
+        try (ZooKeeperView view = cluster.viewZooKeeper(ZOOKEEPER_TIMEOUT_MS)) {
             return value.applyAsInt(view);
         }
     }

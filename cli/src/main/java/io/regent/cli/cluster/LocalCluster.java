@@ -13,6 +13,8 @@ import io.regent.cli.node.NodeStarter;
 import io.regent.cli.node.ProcessState;
 import io.regent.cli.node.ProcessTable;
 import io.regent.cli.node.Signal;
+import io.regent.cli.node.ZooKeeperView;
+import io.regent.controller.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,6 +38,9 @@ import java.util.function.IntFunction;
 public final class LocalCluster {
     /** A controlled shutdown may have to move thousands of leaders. After this time the node is killed. */
     private static final long GRACE_MS = 30_000;
+
+    /** Added to timeouts for ZooKeeper over TLS: the first handshake of a JVM loads hundreds of classes, on both sides. */
+    private static final int HANDSHAKE_MS = 15_000;
 
     static final int PAGE_PORT = 10_000;
     private static final int MAX_PORT = 65_535;
@@ -104,6 +109,16 @@ public final class LocalCluster {
         return givenSettings
                 .or(() -> files.security().map(ClientFiles::adminSettings).map(ClientSettings::of))
                 .orElse(ClientSettings.NONE);
+    }
+
+    /** @throws CommandFailure if ZooKeeper does not respond in time, or refuses the login */
+    ZooKeeperView viewZooKeeper(int timeoutMs) {
+        ZkSecurity security = clientSettings().zooKeeper();
+        return ZooKeeperView.connect(zooKeeperConnect(), withHandshake(timeoutMs, security), security);
+    }
+
+    static int withHandshake(int timeoutMs, ZkSecurity security) {
+        return security.hasTls() ? timeoutMs + HANDSHAKE_MS : timeoutMs;
     }
 
     /** Makes the certificate and the passwords of a new cluster. The properties files that are written afterwards use them. */

@@ -36,12 +36,13 @@ public final class Readiness {
     /** Waits until all ZooKeeper servers respond. */
     public void awaitZooKeeper() {
         ZkSecurity security = settings.zooKeeper();
+        int probeMs = LocalCluster.withHandshake(PROBE_TIMEOUT_MS, security);
         cluster.state()
                 .zooKeepers()
                 .forEach(server -> await(
                         server,
                         () -> ZooKeeperProbe.serves(
-                                cluster.hostOf(server), cluster.portOf(server), PROBE_TIMEOUT_MS, security)));
+                                cluster.hostOf(server), cluster.portOf(server), probeMs, security)));
     }
 
     /** Waits until the metadata of each of these brokers has all of them and a controller. */

@@ -119,7 +119,8 @@ final class SecureConnection implements BrokerConnection {
                 (ended.exception() instanceof SslAuthenticationException ? "" : "the login was refused: ")
                         + ClientSettings.reason(ended.exception());
             case AUTHENTICATE ->
-                "the broker closed the connection during the handshake; check that its listener uses " + protocol;
+                "the broker closed the connection during the handshake; check that its listener uses " + protocol
+                        + ", and see its log";
             default -> "the broker closed the connection";
         };
     }

@@ -172,7 +172,8 @@ final class BrokerAssembly {
 
         // The admin endpoint already serves while the logs are recovered, before there are coordinators.
         CompletableFuture<Coordinators> coordinating = new CompletableFuture<>();
-        new AdminListener(config, parts).serve(() -> insight(self, controller, channel, sensors, coordinating));
+        new AdminListener(config, parts, storage.scheduler())
+                .serve(() -> insight(self, controller, channel, sensors, coordinating));
         ReplicaManager replicas = startReplicas(self, controller, storage, configuration, sensors);
         RemoteCluster remote = remoteCluster(self, channel, configuration);
         Coordinators coordinators = startCoordinators(self, initial, replicas, remote, sensors);

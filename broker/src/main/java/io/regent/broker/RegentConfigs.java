@@ -4,9 +4,12 @@ import com.google.common.net.HostAndPort;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.zk.client.ZkSecurity;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
 
 /**
  * Regent's own configuration keys, in addition to Kafka's.
@@ -79,10 +82,20 @@ public final class RegentConfigs {
     public static final String ADMIN_LISTENER_CONFIG = "regent.admin.listener";
     private static final String ADMIN_LISTENER_DOC =
             "The address, as host:port, at which the broker serves metrics, health checks and the live page over "
-                    + "HTTP. The endpoint is read-only and has no authentication: anyone who can reach it sees the names of"
-                    + " topics and clients. Empty, the default, disables it.";
+                    + "HTTP. The endpoint is read-only. Without regent.admin.users, anyone who can reach it sees the names of"
+                    + " topics, groups and clients. Empty, the default, disables it.";
     private static final String NO_ADDRESS =
             "must be host:port, such as 127.0.0.1:9600; the host 0.0.0.0 stands for all interfaces";
+
+    public static final String ADMIN_SSL_ENABLE_CONFIG = "regent.admin.ssl.enable";
+    private static final String ADMIN_SSL_ENABLE_DOC =
+            "Whether the admin endpoint uses HTTPS. It takes the broker's ssl.* keys; keys that begin with"
+                    + " listener.name.regent_admin. override them.";
+
+    public static final String ADMIN_USERS_CONFIG = "regent.admin.users";
+    private static final String ADMIN_USERS_DOC =
+            "The users of the admin endpoint, as name:password, separated by commas. If there are any, all paths"
+                    + " except /healthz and /readyz need HTTP basic authentication.";
 
     private RegentConfigs() {}
 
@@ -157,7 +170,21 @@ public final class RegentConfigs {
                         ConfigDef.LambdaValidator.with(
                                 (name, value) -> adminListener((String) value), () -> "host:port, or empty"),
                         ConfigDef.Importance.MEDIUM,
-                        ADMIN_LISTENER_DOC);
+                        ADMIN_LISTENER_DOC)
+                .define(
+                        ADMIN_SSL_ENABLE_CONFIG,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        ADMIN_SSL_ENABLE_DOC)
+                .define(
+                        ADMIN_USERS_CONFIG,
+                        ConfigDef.Type.PASSWORD,
+                        null,
+                        ConfigDef.LambdaValidator.with(
+                                (name, value) -> adminUsers((Password) value), () -> "name:password, ..."),
+                        ConfigDef.Importance.MEDIUM,
+                        ADMIN_USERS_DOC);
     }
 
     /**
@@ -178,6 +205,26 @@ public final class RegentConfigs {
             throw new ConfigException(ADMIN_LISTENER_CONFIG, value, NO_ADDRESS);
         }
         throw new ConfigException(ADMIN_LISTENER_CONFIG, value, NO_ADDRESS);
+    }
+
+    /**
+     * The entries of a value of {@link #ADMIN_USERS_CONFIG}, each as name:password; none for null.
+     *
+     * @throws ConfigException if an entry lacks its name or password. A blank value is an error too, since it is usually a
+     *     variable that was not set
+     */
+    static List<Password> adminUsers(Password value) {
+        List<Password> users = new ArrayList<>();
+        for (String entry : value == null ? new String[0] : value.value().split(",", -1)) {
+            String user = entry.strip();
+            int colon = user.indexOf(':');
+            if (colon < 1 || colon == user.length() - 1) {
+                throw new ConfigException(
+                        ADMIN_USERS_CONFIG, value, "entry " + (users.size() + 1) + " is not of the form name:password");
+            }
+            users.add(new Password(user));
+        }
+        return List.copyOf(users);
     }
 
     private static void checkTimeout(String name, Object value) {

@@ -1,6 +1,7 @@
 package io.regent.view;
 
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsServer;
 import io.regent.broker.AdminEndpoint;
 import io.regent.broker.BrokerInsight;
 import io.regent.view.cluster.ClusterJson;
@@ -15,19 +16,20 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
     private static final int BACKLOG = 50;
 
     @Override
-    public Running serve(InetSocketAddress address, BrokerInsight broker) throws IOException {
+    public Running serve(InetSocketAddress address, Protection protection, BrokerInsight broker) throws IOException {
         InetSocketAddress resolved = new InetSocketAddress(address.getHostString(), address.getPort());
         if (resolved.isUnresolved()) {
             throw new IOException("the host name cannot be resolved");
         }
-        HttpServer server = HttpServer.create(resolved, BACKLOG);
+        HttpServer server = bind(resolved, protection);
         ExecutorService threads = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("admin-", 0).factory());
         ClusterJson cluster = new ClusterJson(broker);
-        server.createContext("/", new Pages(broker, cluster, AllowedHosts.of(address.getHostString(), broker.hosts())));
+        AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
+        server.createContext("/", new Pages(broker, cluster, hosts, new BasicLogin(protection.users())));
         server.setExecutor(threads);
         server.start();
-        String url = "http://"
+        String url = (protection.tls().isPresent() ? "https://" : "http://")
                 + (address.getHostString().contains(":")
                         ? "[" + address.getHostString() + "]"
                         : address.getHostString())
@@ -45,5 +47,14 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
                 cluster.close();
             }
         };
+    }
+
+    private static HttpServer bind(InetSocketAddress address, Protection protection) throws IOException {
+        if (protection.tls().isEmpty()) {
+            return HttpServer.create(address, BACKLOG);
+        }
+        HttpsServer server = HttpsServer.create(address, BACKLOG);
+        server.setHttpsConfigurator(new SuppliedEngines(protection.tls().get()));
+        return server;
     }
 }

@@ -18,6 +18,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,16 +49,21 @@ final class Pages implements HttpHandler {
             "css",
             "text/css; charset=utf-8");
 
+    /** Probes of load balancers and containers cannot always log in, and these paths show no names. */
+    private static final Set<String> WITHOUT_LOGIN = Set.of("/healthz", "/readyz");
+
     private final BrokerInsight broker;
     private final ClusterJson cluster;
     private final BrokerMetricsText metrics;
     private final AllowedHosts hosts;
+    private final BasicLogin login;
 
-    Pages(BrokerInsight broker, ClusterJson cluster, AllowedHosts hosts) {
+    Pages(BrokerInsight broker, ClusterJson cluster, AllowedHosts hosts, BasicLogin login) {
         this.broker = broker;
         this.cluster = cluster;
         this.metrics = new BrokerMetricsText(broker.sensors());
         this.hosts = hosts;
+        this.login = login;
     }
 
     /** Writes the body of a response. */
@@ -97,9 +103,17 @@ final class Pages implements HttpHandler {
                 && !exchange.getRequestMethod().equals("HEAD")) {
             headers.set("Allow", "GET, HEAD");
             reply(exchange, 405, "Only GET and HEAD are supported.");
+        } else if (!isAdmitted(exchange)) {
+            headers.set("WWW-Authenticate", BasicLogin.CHALLENGE);
+            reply(exchange, 401, "Log in as a user of regent.admin.users.");
         } else {
             serve(exchange, exchange.getRequestURI().getPath());
         }
+    }
+
+    private boolean isAdmitted(HttpExchange exchange) {
+        return WITHOUT_LOGIN.contains(exchange.getRequestURI().getPath())
+                || login.admits(exchange.getRequestHeaders().getFirst("Authorization"), exchange.getRemoteAddress());
     }
 
     private void serve(HttpExchange exchange, String path) throws IOException {

@@ -35,7 +35,11 @@ class HttpAdminEndpointTest {
 
     @BeforeEach
     void serve() throws IOException {
-        endpoint = new HttpAdminEndpoint().serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), cluster.insight());
+        endpoint = new HttpAdminEndpoint()
+                .serve(
+                        InetSocketAddress.createUnresolved("127.0.0.1", 0),
+                        AdminEndpoint.Protection.NONE,
+                        cluster.insight());
     }
 
     private HttpResponse<String> get(String path) throws Exception {

@@ -51,7 +51,11 @@ class LivePageTest {
 
     @BeforeEach
     void serve() throws IOException {
-        endpoint = new HttpAdminEndpoint().serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), cluster.insight());
+        endpoint = new HttpAdminEndpoint()
+                .serve(
+                        InetSocketAddress.createUnresolved("127.0.0.1", 0),
+                        AdminEndpoint.Protection.NONE,
+                        cluster.insight());
     }
 
     @AfterEach

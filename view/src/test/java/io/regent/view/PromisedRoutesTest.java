@@ -42,7 +42,11 @@ class PromisedRoutesTest {
         cluster.reassignments = List.of(new Reassignment("orders", 0, List.of(3), List.of(1), 300, 700));
         cluster.transactions = List.of(new OpenTransaction("payments", "Ongoing", 1, 60_000, 3));
         cluster.terms = List.of(new PastTerm(1, 1, Map.of("elected", 5L)));
-        endpoint = new HttpAdminEndpoint().serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), cluster.insight());
+        endpoint = new HttpAdminEndpoint()
+                .serve(
+                        InetSocketAddress.createUnresolved("127.0.0.1", 0),
+                        AdminEndpoint.Protection.NONE,
+                        cluster.insight());
         cluster.announce(
                 List.of(1, 2),
                 List.of(

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.network.ListenerName;
 
 /**
  * Regent's own configuration keys, in addition to Kafka's.
@@ -86,6 +87,9 @@ public final class RegentConfigs {
                     + " topics, groups and clients. Empty, the default, disables it.";
     private static final String NO_ADDRESS =
             "must be host:port, such as 127.0.0.1:9600; the host 0.0.0.0 stands for all interfaces";
+
+    /** The name under which the admin endpoint has {@code ssl.*} keys of its own. */
+    public static final ListenerName ADMIN_LISTENER_NAME = new ListenerName("REGENT_ADMIN");
 
     public static final String ADMIN_SSL_ENABLE_CONFIG = "regent.admin.ssl.enable";
     private static final String ADMIN_SSL_ENABLE_DOC =

@@ -2,6 +2,7 @@ package io.regent.broker.config;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.ListenerConfig;
+import io.regent.broker.RegentConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -77,12 +78,19 @@ public final class ConfigWarnings {
             warnings.add("Unknown configuration key " + key + " has no effect"
                     + (PluginClasses.mayRead(key, config) ? ", unless a plug-in reads it" : ""));
         } else if (definition != null
+                && !isOfAdminEndpoint(key)
                 && !value.trim().equals(ConfigDef.convertToString(definition.defaultValue, definition.type))) {
             KeysWithoutEffect.reason(key)
                     .or(() -> missingListener(key))
                     .or(() -> missingProtocol(key))
                     .ifPresent(why -> warnings.add(key + " has no effect on a Regent broker: " + why));
         }
+    }
+
+    private boolean isOfAdminEndpoint(String key) {
+        return config.getBoolean(RegentConfigs.ADMIN_SSL_ENABLE_CONFIG)
+                && (key.startsWith("ssl.")
+                        || key.startsWith(RegentConfigs.ADMIN_LISTENER_NAME.configPrefix() + "ssl."));
     }
 
     private Optional<String> missingListener(String key) {

@@ -1,6 +1,7 @@
 package io.regent.broker.security.tls;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.RegentConfigs;
 import io.regent.broker.StartupException;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,7 +11,6 @@ import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.network.ListenerName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +23,6 @@ public final class AdminTls implements AutoCloseable {
     public static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminTls.class);
-    private static final ListenerName NAME = new ListenerName("REGENT_ADMIN");
 
     private final ListenerStores stores;
     private final TlsContext context;
@@ -31,7 +30,7 @@ public final class AdminTls implements AutoCloseable {
 
     /** @throws StartupException naming the key, the file and what is wrong with it */
     public AdminTls(BrokerConfig config, Metrics sensors) {
-        stores = new ListenerStores(config, NAME);
+        stores = new ListenerStores(config, RegentConfigs.ADMIN_LISTENER_NAME);
         for (CertificateChecks.Finding finding : CertificateChecks.of(stores, Instant.now())) {
             if (finding.fatal()) {
                 throw new StartupException(finding.message());
@@ -39,7 +38,7 @@ public final class AdminTls implements AutoCloseable {
             LOG.warn("{}", finding.message());
         }
         // As on SASL_SSL, only the endpoint's own key demands a certificate: browsers rarely have one.
-        Object clientAuth = config.originalsWithPrefix(NAME.configPrefix())
+        Object clientAuth = config.originalsWithPrefix(RegentConfigs.ADMIN_LISTENER_NAME.configPrefix())
                 .getOrDefault(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG, "none");
         context = TlsContext.server(stores.values(), clientAuth.toString(), false);
         expiry = new CertificateExpiry(sensors, InstantSource.system());

@@ -55,6 +55,11 @@ class EveryKeyTest {
                     "listener.security.protocol.map",
                     "inter.broker.listener.name",
                     "security.inter.broker.protocol"),
+            "ZooKeeperLoginTest",
+            BrokerConfig.definitions().keySet().stream()
+                    .filter(key ->
+                            key.matches("(regent\\.)?zookeeper\\.(ssl\\..*|sasl\\..*|set\\.acl|clientCnxnSocket)"))
+                    .toList(),
             "PluginsTest",
             List.of("metric.reporters", "auto.include.jmx.reporter"),
             "QuotaPluginsTest",

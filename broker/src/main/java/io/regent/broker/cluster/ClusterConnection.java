@@ -9,6 +9,7 @@ import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.controller.zk.registry.ClusterSearch;
 import io.regent.controller.zk.registry.ClusterSession;
 import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.registry.OwnZnodes;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.config.ZkConfigs;
 
@@ -41,6 +42,9 @@ public record ClusterConnection(
             StartupCalls.await(found.kraftController()).ifPresent(controller -> {
                 throw new StartupException(ledByKRaft(controller));
             });
+            if (settings.security().setsAcls()) {
+                OwnZnodes.secure(settings);
+            }
             StartupCalls.await(found.createRoots());
             String clusterId =
                     StartupCalls.await(found.clusterIdOrCreate(Uuid.randomUuid().toString()));

@@ -1,6 +1,7 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.FinalizedFeatures;
@@ -20,7 +21,6 @@ import java.util.Map;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
  * Fills an empty ZooKeeper with the znodes of a Kafka 3.9 cluster: topics with ids, assignments, states and configurations.
@@ -94,7 +94,7 @@ final class ZooKeeperFiller {
     }
 
     private void create(String path, byte[] data) {
-        batch.add(Op.create(path, data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+        batch.add(ZnodeAcls.create(path, data, CreateMode.PERSISTENT));
         batchBytes += OP_BYTES + path.length() + (data == null ? 0 : data.length);
         if (batchBytes >= MULTI_BYTES) {
             flush();

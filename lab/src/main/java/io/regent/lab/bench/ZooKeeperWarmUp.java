@@ -1,6 +1,7 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.lab.bench.broker.Sessions;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
@@ -10,7 +11,6 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.BadVersionException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher.WatcherType;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
@@ -70,7 +70,7 @@ record ZooKeeperWarmUp(CuratorFramework client, String connect) {
      */
     private static void runTerm(ZooKeeper zooKeeper) throws KeeperException, InterruptedException {
         zooKeeper.multi(List.of(
-                Op.create(NODE, DATA, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL),
+                ZnodeAcls.create(NODE, DATA, CreateMode.EPHEMERAL),
                 Op.setData(NODE, DATA, 0),
                 Op.setData(ROOT, DATA, ANY_VERSION)));
         zooKeeper.sync(ROOT, (code, path, context) -> {}, null);

@@ -19,7 +19,7 @@ public sealed interface Write {
         return OVERHEAD_BYTES + path().length();
     }
 
-    /** What an operation takes in a multi besides its path and data: header, lengths, ACL, version. */
+    /** What an operation takes in a multi besides its path and data: header, lengths, version, and the largest ACL. */
     int OVERHEAD_BYTES = 64;
 
     /** An expected version that every znode has. */

@@ -1,7 +1,11 @@
 package io.regent.controller.zk.client;
 
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ClientX509Util;
+import org.apache.zookeeper.common.X509Exception;
 
 /**
  * Configuration of one ZooKeeper client.
@@ -25,11 +29,33 @@ public final class ClientConfig extends ZKClientConfig {
             ZK_SASL_CLIENT_CANONICALIZE_HOSTNAME,
             ZOOKEEPER_SERVER_REALM);
 
+    private final ZkSecurity security;
+
     public ClientConfig(ZkSecurity security) {
+        this.security = security;
         setProperty(JUTE_MAXBUFFER, Integer.toString(MAX_REPLY_BYTES));
         // The client would restore watches with a request that makes a server older than 3.6 close the connection.
         setProperty(DISABLE_AUTO_WATCH_RESET, Boolean.toString(true));
         security.clientProperties().forEach(this::setProperty);
+    }
+
+    /** A context with the client's stores, or the JDK's trusted certificates if it has none. Reads the stores. */
+    static SSLContext tlsContext(ZkSecurity security) throws SSLException {
+        ClientConfig config = new ClientConfig(security);
+        // ZooKeeper's client limits the versions of TLS by the list of enabled protocols only.
+        config.setProperty(ZkTls.PROTOCOL_PROPERTY, "TLS");
+        try (ClientX509Util stores = new ClientX509Util()) {
+            return stores.createSSLContextAndOptionsFromConfig(config).getSSLContext();
+        } catch (X509Exception e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public String getProperty(String key) {
+        return key.equals(ContextWithoutHostCheck.PROPERTY) && !getBoolean(ZkTls.VERIFY_HOST_PROPERTY, true)
+                ? ContextWithoutHostCheck.nameFor(security)
+                : super.getProperty(key);
     }
 
     /** Called by the superclass's constructor. */

@@ -4,7 +4,6 @@ import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Optional;
@@ -113,13 +112,14 @@ final class Refusals {
             if (isText(ServerStatus.read(server.getHostString(), server.getPort(), security, PROBE_TIMEOUT_MS))) {
                 return Optional.empty();
             }
-        } catch (ConnectException | SocketTimeoutException e) {
+        } catch (ConnectException e) {
             return Optional.empty();
         } catch (IOException e) {
             if (isDecision(e)) {
                 return Optional.of("the TLS handshake with " + name + " failed: " + e.getMessage() + ". " + remedy(e));
             }
         }
+        // A server that expects the other protocol closes the connection, or waits for more bytes.
         if (security.hasTls()) {
             return speaksPlaintext(server)
                     ? Optional.of(name + " does not use TLS on this port, but " + ZkTls.ENABLE
@@ -136,7 +136,6 @@ final class Refusals {
     private static boolean isDecision(IOException e) {
         return e instanceof SSLException
                 && (rejectsServer(e)
-                        || e.getCause() instanceof IllegalArgumentException
                         || String.valueOf(e.getMessage()).matches(".*(fatal alert|No appropriate protocol).*"));
     }
 
@@ -167,7 +166,7 @@ final class Refusals {
 
     private static boolean speaksTls(InetSocketAddress server) {
         try {
-            Optional<ClientConfig> defaults = Optional.of(new ClientConfig(ZkSecurity.NONE));
+            Optional<ZkSecurity> defaults = Optional.of(ZkSecurity.NONE);
             return isText(ServerStatus.read(server.getHostString(), server.getPort(), defaults, PROBE_TIMEOUT_MS));
         } catch (IOException e) {
             return isDecision(e);

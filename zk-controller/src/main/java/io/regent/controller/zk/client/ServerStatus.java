@@ -5,12 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.apache.zookeeper.common.ClientX509Util;
-import org.apache.zookeeper.common.X509Exception;
 
 /** Sends {@code srvr} to a server: the four-letter word that is allowed by default, and needs no login. Stateless; any thread. */
 public final class ServerStatus {
@@ -26,11 +23,11 @@ public final class ServerStatus {
      * @throws SSLException if the TLS handshake fails
      */
     public static String read(String host, int port, ZkSecurity security, int timeoutMs) throws IOException {
-        return read(
-                host, port, security.hasTls() ? Optional.of(new ClientConfig(security)) : Optional.empty(), timeoutMs);
+        return read(host, port, security.hasTls() ? Optional.of(security) : Optional.empty(), timeoutMs);
     }
 
-    static String read(String host, int port, Optional<ClientConfig> tls, int timeoutMs) throws IOException {
+    /** @param tls empty for plaintext; {@link ZkSecurity#NONE} for TLS with the JDK's defaults */
+    static String read(String host, int port, Optional<ZkSecurity> tls, int timeoutMs) throws IOException {
         try (Socket plain = new Socket()) {
             plain.setSoTimeout(timeoutMs);
             plain.connect(new InetSocketAddress(host, port), timeoutMs);
@@ -41,34 +38,21 @@ public final class ServerStatus {
         }
     }
 
-    private static Socket withTls(Socket plain, String host, ClientConfig config) throws IOException {
-        SSLSocket socket =
-                (SSLSocket) context(config).getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+    private static Socket withTls(Socket plain, String host, ZkSecurity security) throws IOException {
+        ClientConfig config = new ClientConfig(security);
+        SSLSocket socket = (SSLSocket)
+                ClientConfig.tlsContext(security).getSocketFactory().createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         if (config.getBoolean(ZkTls.VERIFY_HOST_PROPERTY)) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
         }
         list(config, ZkTls.PROTOCOLS_PROPERTY).ifPresent(parameters::setProtocols);
         list(config, ZkTls.CIPHERS_PROPERTY).ifPresent(parameters::setCipherSuites);
-        try {
-            socket.setSSLParameters(parameters);
-        } catch (IllegalArgumentException e) {
-            throw new SSLException(e.getMessage(), e);
-        }
+        socket.setSSLParameters(parameters);
         return socket;
     }
 
     private static Optional<String[]> list(ClientConfig config, String property) {
         return Optional.ofNullable(config.getProperty(property)).map(value -> value.split(",", -1));
-    }
-
-    private static SSLContext context(ClientConfig config) throws SSLException {
-        // ZooKeeper's client limits the versions of TLS by the list of enabled protocols only.
-        config.setProperty(ZkTls.PROTOCOL_PROPERTY, "TLS");
-        try (ClientX509Util stores = new ClientX509Util()) {
-            return stores.createSSLContext(config);
-        } catch (X509Exception e) {
-            throw new SSLException(e.getMessage(), e);
-        }
     }
 }

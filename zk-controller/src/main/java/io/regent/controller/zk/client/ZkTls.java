@@ -1,9 +1,15 @@
 package io.regent.controller.zk.client;
 
+import com.google.common.base.Splitter;
+import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.zookeeper.client.ZKClientConfig;
 
@@ -21,6 +27,8 @@ final class ZkTls {
     static final String CIPHERS_PROPERTY = "zookeeper.ssl.ciphersuites";
 
     private static final String TRUST_STORE = "zookeeper.ssl.truststore";
+    private static final String PROTOCOLS = "zookeeper.ssl.enabled.protocols";
+    private static final String CIPHERS = "zookeeper.ssl.cipher.suites";
     private static final String NETTY_SOCKET = "org.apache.zookeeper.ClientCnxnSocketNetty";
 
     /** Kafka's keys, each with the property of ZooKeeper that takes the same values. */
@@ -32,8 +40,8 @@ final class ZkTls {
             Map.entry(TRUST_STORE + ".password", "zookeeper.ssl.trustStore.password"),
             Map.entry(TRUST_STORE + ".type", "zookeeper.ssl.trustStore.type"),
             Map.entry("zookeeper.ssl.protocol", PROTOCOL_PROPERTY),
-            Map.entry("zookeeper.ssl.enabled.protocols", PROTOCOLS_PROPERTY),
-            Map.entry("zookeeper.ssl.cipher.suites", CIPHERS_PROPERTY),
+            Map.entry(PROTOCOLS, PROTOCOLS_PROPERTY),
+            Map.entry(CIPHERS, CIPHERS_PROPERTY),
             Map.entry("zookeeper.ssl.crl.enable", "zookeeper.ssl.crl"),
             Map.entry("zookeeper.ssl.ocsp.enable", "zookeeper.ssl.ocsp"),
             Map.entry(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET));
@@ -56,9 +64,10 @@ final class ZkTls {
                 properties.put(property, value);
             }
         });
-        for (String list : List.of(PROTOCOLS_PROPERTY, CIPHERS_PROPERTY)) {
-            properties.computeIfPresent(list, (same, value) -> value.replaceAll("\\s", ""));
-        }
+        properties.computeIfPresent(
+                PROTOCOLS_PROPERTY, (same, list) -> supported(PROTOCOLS, list, SSLParameters::getProtocols));
+        properties.computeIfPresent(
+                CIPHERS_PROPERTY, (same, list) -> supported(CIPHERS, list, SSLParameters::getCipherSuites));
         properties.put(ZKClientConfig.SECURE_CLIENT, "true");
         properties.put(VERIFY_HOST_PROPERTY, Boolean.toString(verifiesHost(keys)));
         String socket = properties.putIfAbsent(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, NETTY_SOCKET);
@@ -69,6 +78,21 @@ final class ZkTls {
         new ZkStoreFile(KEY_STORE, key -> properties.get(PROPERTIES.getOrDefault(key, key))).checkKeys(Instant.now());
         new ZkStoreFile(TRUST_STORE, key -> properties.get(PROPERTIES.getOrDefault(key, key))).checkCertificates();
         return properties;
+    }
+
+    /** The list without white space, as ZooKeeper needs it. */
+    private static String supported(String key, String list, Function<SSLParameters, String[]> known) {
+        List<String> names = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(list);
+        List<String> unknown = new ArrayList<>(names);
+        try {
+            unknown.removeAll(List.of(known.apply(SSLContext.getDefault().getSupportedSSLParameters())));
+        } catch (NoSuchAlgorithmException e) {
+            throw new ConfigException(key + "=" + list + ": this JVM has no TLS: " + e.getMessage());
+        }
+        if (!unknown.isEmpty()) {
+            throw new ConfigException(key + "=" + list + ": this JVM does not support " + String.join(", ", unknown));
+        }
+        return String.join(",", names);
     }
 
     private static boolean verifiesHost(Map<String, String> keys) {

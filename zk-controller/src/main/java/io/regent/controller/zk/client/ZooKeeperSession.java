@@ -278,11 +278,15 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
 
         @Override
         public void expired() {
+            // A session whose login never succeeded has not begun for the listeners.
+            boolean began = handle.isPresent();
             connected = false;
             handle = Optional.empty();
             state = State.CONNECTING;
             LOG.warn("The ZooKeeper session has expired; opening a new one");
-            announce(Listener::expired);
+            if (began) {
+                announce(Listener::expired);
+            }
             open();
         }
     }

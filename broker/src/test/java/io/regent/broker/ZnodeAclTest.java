@@ -1,0 +1,209 @@
+package io.regent.broker;
+
+import static io.regent.broker.SecuredZooKeeper.PASSWORD;
+import static io.regent.broker.SecuredZooKeeper.acls;
+import static io.regent.broker.SecuredZooKeeper.login;
+import static io.regent.broker.SecuredZooKeeper.serverLogins;
+import static io.regent.broker.SecuredZooKeeper.with;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.metadata.znode.SilenceZnodes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.NoAuthException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.data.ACL;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code zookeeper.set.acl} in running clusters. */
+class ZnodeAclTest {
+
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String CHROOT = "/site/kafka";
+    private static final String OPEN = "world:anyone:cdrwa";
+    private static final String SECRET = "sasl:kafka:cdrwa";
+    private static final String READABLE = SECRET + " world:anyone:r";
+    private static final Map<String, String> LOGIN = login("kafka", PASSWORD);
+    private static final Map<String, String> SECURE = with(LOGIN, ZkSecurity.SET_ACL, "true");
+
+    private SecuredZooKeeper zooKeeper;
+    private TestCluster cluster;
+    private CuratorFramework owner;
+    private CuratorFramework anonymous;
+
+    @BeforeEach
+    void startZooKeeper(@TempDir Path dir) throws Exception {
+        cluster = new TestCluster(dir);
+        zooKeeper = new SecuredZooKeeper(dir.resolve("zookeeper"));
+        zooKeeper.start(serverLogins(PASSWORD));
+        owner = zooKeeper.client(LOGIN);
+        anonymous = zooKeeper.client(Map.of());
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+        owner.close();
+        anonymous.close();
+        zooKeeper.close();
+    }
+
+    private BrokerServer start(int id, Map<String, String> keys) {
+        return cluster.start(id, with(keys, "zookeeper.connect", zooKeeper.connect() + CHROOT));
+    }
+
+    @Test
+    void everyZnodeOfAWorkingClusterHasKafkasAcl() throws Exception {
+        BrokerServer first = start(1, SECURE);
+        BrokerServer second = start(2, SECURE);
+        start(3, with(SECURE, Map.of("regent.node.roles", "controller")));
+        await().atMost(LIMIT).until(() -> second.liveBrokerIds().containsAll(Set.of(1, 2)));
+        try (Admin admin = TestCluster.admin(second)) {
+            admin.createTopics(List.of(new NewTopic("orders", 2, (short) 2)))
+                    .all()
+                    .get();
+            admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(3)))
+                    .all()
+                    .get();
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.BROKER, ""),
+                            List.of(new AlterConfigOp(
+                                    new ConfigEntry("log.retention.ms", "99999999"), AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                            new ClientQuotaEntity(Map.of("user", "alice", "client-id", "app")),
+                            List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6)))))
+                    .all()
+                    .get();
+        }
+        first.kill();
+        await().atMost(LIMIT).until(() -> !second.liveBrokerIds().contains(1));
+
+        Map<String, String> acls = acls(owner, "/site");
+
+        assertThat(acls.keySet().stream().map(path -> path.replace(CHROOT, "")))
+                .contains(
+                        "/controller",
+                        "/brokers/ids/2",
+                        "/brokers/topics/orders/partitions/2/state",
+                        "/config/brokers/<default>",
+                        "/config/users/alice/clients/app",
+                        "/consumers",
+                        "/regent/brokers",
+                        "/regent/controllers/3",
+                        SilenceZnodes.witnessPath(2));
+        acls.forEach((path, acl) -> assertThat(acl).as(path).isEqualTo(kafkasAcl(path.replace(CHROOT, ""))));
+        assertClosedToOthers(2);
+    }
+
+    private static String kafkasAcl(String path) {
+        if (path.equals("/consumers")) {
+            return OPEN;
+        }
+        return path.matches("/(config/users|config/brokers|delegation_token/tokens).*") ? SECRET : READABLE;
+    }
+
+    private void assertClosedToOthers(int brokerId) {
+        assertThatThrownBy(() -> anonymous.create().forPath(CHROOT + SilenceZnodes.witnessPath(9)))
+                .isInstanceOf(NoAuthException.class);
+        assertThatThrownBy(() -> anonymous.delete().forPath(CHROOT + "/brokers/ids/" + brokerId))
+                .isInstanceOf(NoAuthException.class);
+    }
+
+    @Test
+    void regentsZnodesFromBeforeAreSecuredAndForeignReportsDeleted() throws Exception {
+        start(1, LOGIN);
+        String witness = CHROOT + SilenceZnodes.witnessPath(1);
+        await().atMost(LIMIT)
+                .until(() -> acls(owner, CHROOT + "/regent")
+                        .keySet()
+                        .containsAll(Set.of(witness, CHROOT + "/regent/eligible")));
+        assertThat(acls(owner, CHROOT).values()).containsOnly(OPEN);
+        String foreign = anonymous.create().withACL(Ids.READ_ACL_UNSAFE).forPath(CHROOT + SilenceZnodes.witnessPath(9));
+
+        start(2, SECURE);
+
+        await().atMost(LIMIT).until(() -> owner.checkExists().forPath(witness) != null);
+        Map<String, String> acls = acls(owner, CHROOT + "/regent");
+        // The first node still creates its own reports with an open ACL.
+        acls.remove(witness);
+        assertThat(acls).doesNotContainKey(foreign);
+        assertThat(acls.values()).containsOnly(READABLE);
+        assertThatThrownBy(() -> anonymous.create().forPath(foreign)).isInstanceOf(NoAuthException.class);
+    }
+
+    @Test
+    void aNodeDoesNotStartIfRegentsZnodesBelongToSomebodyElse() throws Exception {
+        anonymous.create().creatingParentsIfNeeded().forPath(CHROOT);
+        try (CuratorFramework other = zooKeeper.client(with(login("other", PASSWORD), ZkSecurity.SET_ACL, "true"))) {
+            other.create().forPath(CHROOT + "/regent");
+            assertThatThrownBy(() -> start(1, SECURE))
+                    .hasMessageContainingAll("/regent is under the control of another identity", "super user");
+
+            other.delete().forPath(CHROOT + "/regent");
+            anonymous.create().withMode(CreateMode.EPHEMERAL).forPath(CHROOT + "/regent");
+            assertThatThrownBy(() -> start(1, SECURE)).hasMessageContaining("under the control of another identity");
+        }
+    }
+
+    @Test
+    void aNodeWithAnotherLoginIsToldWhichZnodeRefusesIt() {
+        start(1, SECURE);
+
+        assertThatThrownBy(() -> start(2, login("other", PASSWORD)))
+                .hasMessageContainingAll("NOAUTH at /config/users", "same ZooKeeper login");
+    }
+
+    @Test
+    void aclsWithoutALoginRefuseTheStart() {
+        assertThatThrownBy(() -> start(1, Map.of(ZkSecurity.SET_ACL, "true")))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContainingAll("zookeeper.set.acl=true", ZkSecurity.JAAS_CONFIG);
+    }
+
+    @Test
+    void theControllerRecoversOnceARefusingAclIsCorrected() throws Exception {
+        BrokerServer broker = start(1, SECURE);
+        await().atMost(LIMIT).until(() -> broker.controllerId().isPresent());
+        String topics = CHROOT + "/brokers/topics";
+        owner.setACL()
+                .withACL(Arrays.asList(new ACL(Perms.READ | Perms.ADMIN, Ids.ANYONE_ID_UNSAFE)))
+                .forPath(topics);
+        try (Admin admin = TestCluster.admin(broker)) {
+            var created = admin.createTopics(List.of(new NewTopic("orders", Optional.empty(), Optional.empty())));
+            await().atMost(LIMIT)
+                    .until(() -> owner.checkExists()
+                                    .forPath(CHROOT + "/controller_epoch")
+                                    .getVersion()
+                            >= 3);
+
+            owner.setACL().withACL(Ids.OPEN_ACL_UNSAFE).forPath(topics);
+
+            created.all().get();
+            assertThat(acls(owner, topics + "/orders").values()).containsOnly(READABLE);
+        }
+    }
+}

@@ -1,8 +1,11 @@
 package io.regent.broker.client;
 
+import com.google.common.base.Throwables;
 import io.regent.broker.time.MonotonicTime;
+import io.regent.controller.transport.Handshake;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
@@ -12,6 +15,7 @@ import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Selectable;
@@ -19,13 +23,16 @@ import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * Sends requests to other brokers one at a time and waits for each response, in versions that the other broker
  * supports. It is the only driver of Kafka's {@link NetworkClient}: all other senders are built on it.
  *
  * <p>One thread owns it; any thread may call {@link #wakeup}, so that a wait checks its {@link Interruption}. It keeps
- * one connection per broker and never retries: after a failure the next request connects again.
+ * one connection per broker and never retries: after a failure the next request connects again. After a failure of
+ * TLS or the login, requests fail at once for a back-off.
  */
 public final class BlockingSender implements AutoCloseable {
     private static final int CONNECTIONS_NEVER_IDLE = -1;
@@ -49,10 +56,17 @@ public final class BlockingSender implements AutoCloseable {
         }
     }
 
+    /** TLS or the login has failed this many times in a row, and is not tried again before {@code retryMs}. */
+    private record Rejection(String message, int count, long retryMs) {}
+
     private final Time time;
     private final int timeoutMs;
     private final Metrics metrics;
     private final NetworkClient client;
+
+    /** The last rejection by each broker since a connection to it succeeded. */
+    private final Map<Node, Rejection> rejections = new HashMap<>();
+
     private boolean closed;
 
     /**
@@ -98,8 +112,21 @@ public final class BlockingSender implements AutoCloseable {
                 time,
                 true,
                 new ApiVersions(),
-                logContext,
+                security.isSecured() ? new OnlyWhenDebugging(name) : logContext,
                 MetadataRecoveryStrategy.NONE);
+    }
+
+    /** Kafka's client logs an error for every attempt that is rejected. The callers log the first, with the cause. */
+    private static final class OnlyWhenDebugging extends LogContext {
+        OnlyWhenDebugging(String name) {
+            super("[" + name + "] ");
+        }
+
+        @Override
+        public Logger logger(Class<?> type) {
+            Logger logger = super.logger(type);
+            return logger.isDebugEnabled() ? logger : NOPLogger.NOP_LOGGER;
+        }
     }
 
     /**
@@ -131,17 +158,43 @@ public final class BlockingSender implements AutoCloseable {
         // Detects a connection that broke since the last request.
         client.poll(0, time.milliseconds());
         long nowMs = time.milliseconds();
+        Rejection last = rejections.get(node);
+        if (last != null && nowMs < last.retryMs()) {
+            throw new IOException(last.message());
+        }
         // Only ready() starts to connect. Calling it again would hide a failure behind a new attempt.
         boolean ready = client.ready(node, nowMs);
         while (!ready) {
             if (client.connectionFailed(node)) {
-                throw new IOException("Connection to " + node + " failed");
+                throw connectFailure(node);
             }
             // No network event marks the end of a throttle delay.
             poll(node, client.pollDelayMs(node, nowMs), deadlineMs, interruption);
             nowMs = time.milliseconds();
             ready = client.isReady(node, nowMs);
         }
+        if (last != null) {
+            rejections.remove(node);
+        }
+    }
+
+    private IOException connectFailure(Node node) {
+        String failed = "Connection to " + node + " failed";
+        AuthenticationException rejected = client.authenticationException(node);
+        if (rejected == null) {
+            return new IOException(failed);
+        }
+        // Otherwise the client would report this exception for later failures too.
+        client.close(node.idString());
+        String message = failed + ": " + Throwables.getRootCause(rejected).getMessage();
+        int count = rejections.containsKey(node) ? rejections.get(node).count() : 0;
+        rejections.put(node, new Rejection(message, count + 1, time.milliseconds() + Handshake.BACKOFF.backoff(count)));
+        return new IOException(message);
+    }
+
+    /** Whether a request would be sent without connecting first, as far as the last one has shown. */
+    boolean isConnected(Node node) {
+        return client.isReady(node, time.milliseconds());
     }
 
     private ClientResponse exchange(Node node, ClientRequest request, long deadlineMs, Interruption interruption)

@@ -91,6 +91,7 @@ final class Heartbeat {
                 responded(made);
                 backsOff = true;
             } else {
+                followHandshakes(SocketPeerWatch.nowMs());
                 state = state.waiting(SocketPeerWatch.nowMs());
             }
             watched = null;
@@ -123,11 +124,7 @@ final class Heartbeat {
             return;
         }
         long timeoutMs = timeouts.shortestMs();
-        if (handshakeProgresses()) {
-            state = state.resumed(nowMs);
-            // If the peer stops now, a new second connection has to show it.
-            secondTriedMs = nowMs - timeoutMs;
-        }
+        followHandshakes(nowMs);
         if (watched != null && state.isHeartbeatDue(nowMs, timeoutMs)) {
             state = state.waiting(nowMs);
             sendRequest(watched);
@@ -141,13 +138,17 @@ final class Heartbeat {
     }
 
     /**
-     * A login may take longer than the timeout, on either side. That counts only while no heartbeat could be sent: a broker's network
+     * A login may take longer than the timeout, on either side, so each of its steps restarts the timeouts. That holds only while no heartbeat could be sent: a broker's network
      * threads may complete handshakes while its request threads hang.
      */
-    private boolean handshakeProgresses() {
+    private void followHandshakes(long nowMs) {
         boolean onWatched = watched != null && Handshake.takeProgress(watched);
         boolean onSecond = second != null && Handshake.takeProgress(second);
-        return onWatched || (onSecond && (watched == null || !Handshake.isComplete(watched)));
+        if (onWatched || (onSecond && (watched == null || !Handshake.isComplete(watched)))) {
+            state = state.resumed(nowMs);
+            // If the peer stops now, a new second connection has to show it.
+            secondTriedMs = nowMs - timeouts.shortestMs();
+        }
     }
 
     /** After an outage, a new connection works much sooner than one whose packets were lost. */
@@ -222,6 +223,7 @@ final class Heartbeat {
             if (rejected) {
                 responded(made);
             } else if (second == made) {
+                followHandshakes(SocketPeerWatch.nowMs());
                 second = null;
                 state = state.notAccepted();
             }

@@ -14,6 +14,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.Promise;
 import io.regent.controller.transport.ConnectionSecurity.Login;
 import io.regent.controller.transport.Obstacle.Cause;
 import io.regent.metadata.Endpoint;
@@ -48,6 +49,9 @@ public final class Handshake extends ChannelDuplexHandler {
     /** In TLS 1.3 a server rejects a certificate after the client's handshake is complete. It is expected within this time. */
     private static final long LATE_REJECTION_MS = 1_000;
 
+    /** A broker closes the connection right after it has refused a login. The step that reads the refusal has this long to end. */
+    private static final long LAST_STEP_MS = 250;
+
     /** The default of {@code sasl.server.max.receive.size}. */
     private static final int MAX_RESPONSE_BYTES = 512 * 1024;
 
@@ -71,6 +75,10 @@ public final class Handshake extends ChannelDuplexHandler {
 
     private ChannelHandlerContext context;
     private PendingWriteQueue held;
+
+    /** Completes when the connection has closed, and it is known whether that was a rejection. */
+    private Promise<Void> ended;
+
     private Phase phase = Phase.TLS;
     private Optional<Login> login = Optional.empty();
     private CompletableFuture<Void> loginStep = CompletableFuture.completedFuture(null);
@@ -78,6 +86,8 @@ public final class Handshake extends ChannelDuplexHandler {
     private Optional<Obstacle> rejection = Optional.empty();
     private boolean peerHasResponded;
     private boolean progressed;
+    private boolean stepping;
+    private boolean broken;
     private boolean closedHere;
 
     Handshake(int brokerId, Endpoint endpoint, ConnectionSecurity security, Obstacles obstacles) {
@@ -122,19 +132,20 @@ public final class Handshake extends ChannelDuplexHandler {
     }
 
     public static void whenClosed(Channel channel, CloseListener listener) {
-        channel.closeFuture()
-                .addListener(gone -> of(channel)
-                        .ifPresentOrElse(
-                                // Netty closes the connection for a TLS alert before it reports the alert.
-                                each -> each.onLoop(() -> listener.closed(each.rejection.isPresent())),
-                                () -> listener.closed(false)));
+        of(channel)
+                .ifPresentOrElse(
+                        each -> each.ended.addListener(done -> listener.closed(each.rejection.isPresent())),
+                        () -> channel.closeFuture().addListener(done -> listener.closed(false)));
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         held = new PendingWriteQueue(ctx);
+        ended = ctx.executor().newPromise();
         ctx.channel().attr(KEY).set(this);
+        // As a task of its own, since Netty closes the connection for a TLS alert before it reports the alert.
+        ctx.channel().closeFuture().addListener(gone -> onLoop(this::closed));
     }
 
     /** Nothing is prepared before the connection is accepted, so that a refusal is seen as fast as without security. */
@@ -208,7 +219,7 @@ public final class Handshake extends ChannelDuplexHandler {
         ByteBuffer response = ByteBuffer.wrap(ByteBufUtil.getBytes(frame));
         frame.release();
         peerResponded();
-        if (loginStep.isDone()) {
+        if (!stepping) {
             Login with = login.orElseThrow();
             step(() -> with.receive(response));
         } else {
@@ -224,10 +235,17 @@ public final class Handshake extends ChannelDuplexHandler {
     private void step(Callable<ByteBuffer> step) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         loginStep = done;
+        stepping = true;
         offLoop(() -> {
             Runnable next = outcomeOf(step);
             done.complete(null);
-            onLoop(next);
+            onLoop(() -> {
+                stepping = false;
+                next.run();
+                if (!context.channel().isOpen()) {
+                    end();
+                }
+            });
         });
     }
 
@@ -284,6 +302,7 @@ public final class Handshake extends ChannelDuplexHandler {
         } else if (cause instanceof DecoderException && phase == Phase.LOGIN) {
             reject(Cause.LOGIN, cause);
         } else {
+            broken = true;
             ctx.fireExceptionCaught(cause);
         }
     }
@@ -295,8 +314,10 @@ public final class Handshake extends ChannelDuplexHandler {
         Obstacle obstacle = obstacle(cause, describe(failure));
         rejection = Optional.of(obstacle);
         obstacles.met(brokerId, obstacle);
-        context.fireExceptionCaught(new IOException(obstacle.detail()));
-        var unused = context.channel().close();
+        if (context.channel().isOpen()) {
+            context.fireExceptionCaught(new IOException(obstacle.detail()));
+            var unused = context.channel().close();
+        }
     }
 
     /** The outermost message says what failed, and the innermost often why, such as the date on which a certificate expired. */
@@ -318,17 +339,25 @@ public final class Handshake extends ChannelDuplexHandler {
     /** Closes the socket at once. TLS would first wait until all is sent, also to a peer that hangs. */
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-        closedHere |= ctx.channel().isOpen();
+        closedHere |= ctx.channel().isOpen() && !broken;
         var unused = ctx.pipeline().firstContext().close(promise);
     }
 
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
-        if (phase != Phase.COMPLETE && peerHasResponded && !closedHere && rejection.isEmpty()) {
+    private void closed() {
+        if (stepping && !closedHere) {
+            var unused = context.executor().schedule(this::end, LAST_STEP_MS, TimeUnit.MILLISECONDS);
+        } else {
+            end();
+        }
+    }
+
+    private void end() {
+        boolean isCutShort = phase != Phase.COMPLETE && peerHasResponded && !closedHere && rejection.isEmpty();
+        if (!ended.isDone() && isCutShort && !stepping) {
             // Not a rejection: a process that dies does the same.
             obstacles.met(brokerId, obstacle(currentCause(), "the broker closed the connection"));
         }
-        ctx.fireChannelInactive();
+        ended.trySuccess(null);
     }
 
     @Override

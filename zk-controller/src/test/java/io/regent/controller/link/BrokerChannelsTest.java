@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Stopwatch;
+import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.NewReplicas;
@@ -17,6 +18,7 @@ import io.regent.controller.port.LinkEvent;
 import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.transport.Obstacle;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -701,5 +703,71 @@ class BrokerChannelsTest {
 
     private static BrokerRegistration with(Endpoint endpoint) {
         return new BrokerRegistration(1, EPOCH, List.of(endpoint), Optional.empty(), -1, Map.of(), 0, 5);
+    }
+
+    /** Replaces the link with one that logs in, and the registration with one that asks for that. */
+    private Connector openSecured(FakeSecurity security) {
+        link.close();
+        Connector connector = new Connector("PLAINTEXT", HostResolver.SYSTEM, security);
+        link = new BrokerChannels(
+                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()), connector);
+        link.start(events::add);
+        registration =
+                GivenBrokers.broker(1, EPOCH, new Endpoint("PLAINTEXT", "SASL_PLAINTEXT", "127.0.0.1", broker.port()));
+        image = image(List.of(registration), topic("a", 1, 3));
+        return connector;
+    }
+
+    @Test
+    void aTermBeginsOnAConnectionThatLoggedInBefore() {
+        openSecured(new FakeSecurity());
+        link.nodesObserved(List.of(registration), true);
+        await().atMost(PATIENT_MS, TimeUnit.MILLISECONDS).until(() -> broker.versionRequests.get() == 1);
+        broker.login = () -> FakeSecurity.REFUSED;
+
+        // The response to ApiVersions may still be on its way, and a term that begins before it connects by itself.
+        await().atMost(PATIENT_MS, TimeUnit.MILLISECONDS).until(() -> {
+            if (link.isConnected(1)) {
+                return true;
+            }
+            link.endTerm();
+            link.setLiveBrokers(TERM, List.of(registration));
+            return false;
+        });
+        announce(PartitionSet.of(A0), PartitionSet.of(A0));
+        await().atMost(PATIENT_MS, TimeUnit.MILLISECONDS)
+                .until(() -> !broker.all(LeaderAndIsrRequest.class).isEmpty());
+    }
+
+    @Test
+    void aLoginIsRenewedOnTheSameConnectionBeforeTheNextRequest() {
+        FakeSecurity security = new FakeSecurity();
+        openSecured(security);
+        link.setLiveBrokers(TERM, List.of(registration));
+        await().atMost(PATIENT_MS, TimeUnit.MILLISECONDS).until(() -> link.isConnected(1));
+
+        security.session.incrementAndGet();
+        announce(PartitionSet.of(A0), PartitionSet.of(A0));
+        awaitEvent(LinkEvent.AllAcknowledged.class);
+
+        assertThat(broker.logins).hasValue(2);
+        assertThat(broker.connections).hasValue(1);
+    }
+
+    @Test
+    void aRequestThatIsNotAuthorizedIsSentAgainUntilItIs() {
+        Connector connector = openSecured(new FakeSecurity());
+        broker.answers = request -> request instanceof LeaderAndIsrRequest
+                ? request.getErrorResponse(Errors.CLUSTER_AUTHORIZATION_FAILED.exception())
+                : FakeBroker.obedient(request);
+        link.setLiveBrokers(TERM, List.of(registration));
+        announce(PartitionSet.of(A0), PartitionSet.of(A0));
+        await().atMost(PATIENT_MS, TimeUnit.MILLISECONDS)
+                .until(() -> broker.all(LeaderAndIsrRequest.class).size() > 1);
+        assertThat(connector.obstacles().current().get(1).cause()).isEqualTo(Obstacle.Cause.AUTHORIZATION);
+
+        broker.answers = FakeBroker::obedient;
+        awaitEvent(LinkEvent.AllAcknowledged.class);
+        assertThat(connector.obstacles().current()).isEmpty();
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -65,6 +66,12 @@ public final class FakeBroker implements AutoCloseable {
     volatile short highestLeaderAndIsr = ApiKeys.LEADER_AND_ISR.latestVersion();
     volatile short highestApiVersions = ApiKeys.API_VERSIONS.latestVersion();
 
+    /** The response to a {@link FakeSecurity} login. */
+    volatile IntSupplier login = () -> FakeSecurity.ACCEPTED;
+
+    final AtomicInteger logins = new AtomicInteger();
+    final AtomicInteger versionRequests = new AtomicInteger();
+
     private final ServerSocket listening;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
@@ -96,6 +103,10 @@ public final class FakeBroker implements AutoCloseable {
             while (true) {
                 Socket socket = listening.accept();
                 sockets.add(socket);
+                if (listening.isClosed()) {
+                    // The kernel accepts until this thread has noticed the close.
+                    socket.close();
+                }
                 connections.incrementAndGet();
                 Thread.ofPlatform().daemon().name("fake-broker-connection").start(() -> serve(socket));
             }
@@ -111,6 +122,17 @@ public final class FakeBroker implements AutoCloseable {
             while (true) {
                 byte[] frame = new byte[in.readInt()];
                 in.readFully(frame);
+                if (frame.length == 1) {
+                    logins.incrementAndGet();
+                    int result = login.getAsInt();
+                    if (result == FakeSecurity.CLOSE) {
+                        return;
+                    }
+                    if (result != FakeSecurity.NO_RESPONSE) {
+                        out.write(FakeSecurity.frame(result).array());
+                    }
+                    continue;
+                }
                 ByteBuffer buffer = ByteBuffer.wrap(frame);
                 RequestHeader header = RequestHeader.parse(buffer);
                 AbstractRequest request =
@@ -118,6 +140,7 @@ public final class FakeBroker implements AutoCloseable {
                 AbstractResponse response;
                 short version = header.apiVersion();
                 if (request instanceof ApiVersionsRequest) {
+                    versionRequests.incrementAndGet();
                     response = versions(version);
                     version = version > highestApiVersions ? 0 : version;
                 } else if (request instanceof MetadataRequest) {

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.control;
 
+import io.regent.broker.client.SpareSenders;
 import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
@@ -65,6 +66,7 @@ public final class ReplicaManager implements AutoCloseable {
     private final Scheduler scheduler;
     private final PartitionRegistry partitions;
     private final HighWatermarkCheckpoints watermarks;
+    private final SpareSenders spares;
     private final ReplicaFetchers fetchers;
     private final LogDirMover logDirMover;
     private final LeadershipListeners leadershipListeners = new LeadershipListeners();
@@ -116,8 +118,9 @@ public final class ReplicaManager implements AutoCloseable {
         this.scheduler = environment.scheduler();
         this.partitions = new PartitionRegistry(context);
         this.watermarks = new HighWatermarkCheckpoints(environment.logs());
+        this.spares = FetcherThread.spares(context, partitions);
         this.fetchers = new ReplicaFetchers(
-                settings.fetchers().fetchersPerBroker(), FetcherThread.factory(context, partitions));
+                settings.fetchers().fetchersPerBroker(), FetcherThread.factory(context, partitions, spares));
         this.logDirMover = new LogDirMover(context, partitions);
         this.control = new ControlRequestProcessor(
                 context, partitions, watermarks, fetchers, logDirMover, leadershipListeners);
@@ -132,6 +135,9 @@ public final class ReplicaManager implements AutoCloseable {
     /** Reads the high watermarks of the last run, and starts the periodic check for followers that lag. */
     public void startup() {
         watermarks.load();
+        if (context.settings().outgoing().isSecured()) {
+            spares.start();
+        }
         context.metrics().countPartitions(partitions);
         context.metrics().watchFetchers(fetchers::maxLag);
         context.metadata()
@@ -283,6 +289,7 @@ public final class ReplicaManager implements AutoCloseable {
     public void close() throws Exception {
         tasks.forEach(task -> task.cancel(false));
         fetchers.close();
+        spares.close();
         logDirMover.close();
         context.operations().close();
         if (checkpointing.get()) {

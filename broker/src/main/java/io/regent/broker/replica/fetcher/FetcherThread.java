@@ -2,6 +2,8 @@ package io.regent.broker.replica.fetcher;
 
 import com.google.common.collect.Maps;
 import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.SpareSenders;
+import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.replica.FetcherMetrics;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
@@ -21,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -101,21 +104,42 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     /** Creates and starts fetcher threads. */
-    public static ReplicaFetchers.FetcherFactory factory(PartitionContext context, PartitionRegistry partitions) {
+    public static ReplicaFetchers.FetcherFactory factory(
+            PartitionContext context, PartitionRegistry partitions, SpareSenders spares) {
         return (source, index) -> {
             String name = "ReplicaFetcherThread-" + index + "-" + source.id();
-            ReplicaSettings settings = context.settings();
-            BlockingSender sender = new BlockingSender(
-                    "broker-" + settings.brokerId() + "-fetcher-" + index,
-                    settings.outgoing(),
-                    settings.fetchers().socketTimeoutMs(),
-                    settings.fetchers().sockets(),
-                    context.time());
-            FetcherThread fetcher =
-                    new FetcherThread(name, new LeaderEndpoint(source, sender, context), partitions::find, context);
+            LeaderEndpoint leader =
+                    new LeaderEndpoint(source, newSender(context, Integer.toString(index)), spares, context);
+            FetcherThread fetcher = new FetcherThread(name, leader, partitions::find, context);
             fetcher.thread.start();
             return fetcher;
         };
+    }
+
+    /** Spare senders for the fetchers, not started: one for each thread and broker, and one more for a second change soon after. */
+    public static SpareSenders spares(PartitionContext context, PartitionRegistry partitions) {
+        return new SpareSenders(
+                context.settings().fetchers().fetchersPerBroker() + 1,
+                () -> partitions.online().isEmpty() ? List.of() : otherBrokers(context),
+                () -> newSender(context, "spare"));
+    }
+
+    private static List<Node> otherBrokers(PartitionContext context) {
+        MetadataSnapshot now = context.metadata().current();
+        return now.aliveBrokers().stream()
+                .filter(broker -> broker.id() != context.brokerId())
+                .flatMap(broker -> now.node(broker.id(), context.settings().interBrokerListener()).stream())
+                .toList();
+    }
+
+    private static BlockingSender newSender(PartitionContext context, String fetcher) {
+        ReplicaSettings settings = context.settings();
+        return new BlockingSender(
+                "broker-" + settings.brokerId() + "-fetcher-" + fetcher,
+                settings.outgoing(),
+                settings.fetchers().socketTimeoutMs(),
+                settings.fetchers().sockets(),
+                context.time());
     }
 
     @Override

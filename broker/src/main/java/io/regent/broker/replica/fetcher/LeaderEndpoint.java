@@ -1,6 +1,7 @@
 package io.regent.broker.replica.fetcher;
 
 import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.SpareSenders;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.ReplicaSettings;
 import java.io.IOException;
@@ -41,11 +42,15 @@ final class LeaderEndpoint implements AutoCloseable {
     private static final short OLDEST_VERSION = 12;
 
     private final Node node;
-    private final BlockingSender sender;
+    private final SpareSenders spares;
     private final PartitionContext context;
     private final FetchSessionHandler session;
 
-    LeaderEndpoint(Node node, BlockingSender sender, PartitionContext context) {
+    /** Volatile for {@link #wakeup}. */
+    private volatile BlockingSender sender;
+
+    LeaderEndpoint(Node node, BlockingSender sender, SpareSenders spares, PartitionContext context) {
+        this.spares = spares;
         this.node = node;
         this.sender = sender;
         this.context = context;
@@ -54,6 +59,12 @@ final class LeaderEndpoint implements AutoCloseable {
 
     Node node() {
         return node;
+    }
+
+    private BlockingSender connected() {
+        BlockingSender best = spares.replaceIfDisconnected(sender, node);
+        sender = best;
+        return best;
     }
 
     void wakeup() {
@@ -75,7 +86,7 @@ final class LeaderEndpoint implements AutoCloseable {
         long sentMs = context.time().milliseconds();
         ClientResponse result;
         try {
-            result = sender.send(node, request(data, waitMs), () -> remainingMs.applyAsLong(sentMs));
+            result = connected().send(node, request(data, waitMs), () -> remainingMs.applyAsLong(sentMs));
         } catch (IOException | RuntimeException | Error e) {
             // The leader may have seen the request or not, so the next one opens a new session.
             session.handleError(new DisconnectException(e.toString()));
@@ -146,8 +157,9 @@ final class LeaderEndpoint implements AutoCloseable {
                         ApiKeys.LIST_OFFSETS.latestVersion(), context.brokerId())
                 .setTargetTimes(List.of(
                         new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(query))));
-        ListOffsetsResponse response = (ListOffsetsResponse)
-                sender.send(node, request, BlockingSender.Interruption.NONE).responseBody();
+        ListOffsetsResponse response = (ListOffsetsResponse) connected()
+                .send(node, request, BlockingSender.Interruption.NONE)
+                .responseBody();
         ListOffsetsPartitionResponse result = response.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .findFirst()

@@ -51,6 +51,7 @@ class FetcherThreadTest {
             LeaderEndpoint endpoint = new LeaderEndpoint(
                     server.node(),
                     new BlockingSender("test", TestBroker.OUTGOING, 10_000, Time.SYSTEM),
+                    FetcherThread.spares(follower.context, follower.replicas.partitions()),
                     follower.context);
             FetcherThread fetcher =
                     new FetcherThread("test", endpoint, asked -> find(partition, asked, lookups), follower.context);

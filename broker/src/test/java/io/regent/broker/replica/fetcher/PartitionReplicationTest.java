@@ -66,7 +66,10 @@ class PartitionReplicationTest {
         partition = follower.replicas.partitions().find(PARTITION).orElseThrow();
         Node node = server.node();
         endpoint = new LeaderEndpoint(
-                node, new BlockingSender("test", TestBroker.OUTGOING, 10_000, Time.SYSTEM), follower.context);
+                node,
+                new BlockingSender("test", TestBroker.OUTGOING, 10_000, Time.SYSTEM),
+                FetcherThread.spares(follower.context, follower.replicas.partitions()),
+                follower.context);
         replication = new PartitionReplication(endpoint, follower.context, new ExponentialBackoff(10, 2, 1_000, 0));
         beginning = replication.begin(
                 partition, FetchState.of(new FetchTarget(Optional.of(node), 1, EPOCH, partition.topicId(), false)));

@@ -32,7 +32,7 @@ final class AckedLoad implements AutoCloseable {
     /** A request for each record would take the cores from the nodes that start meanwhile. */
     private static final int LINGER_MS = 50;
 
-    private final String bootstrap;
+    private final Map<String, Object> clientSettings;
     private final String topic;
     private final KafkaProducer<String, String> producer;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -44,10 +44,15 @@ final class AckedLoad implements AutoCloseable {
     private volatile boolean stopped;
 
     AckedLoad(String bootstrap, String topic) {
-        this.bootstrap = bootstrap;
+        this(Map.of("bootstrap.servers", bootstrap), topic);
+    }
+
+    AckedLoad(Map<String, String> clientSettings, String topic) {
+        this.clientSettings = Map.copyOf(clientSettings);
         this.topic = topic;
         this.producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap, "linger.ms", LINGER_MS),
+                Map.<String, Object>copyOf(
+                        Settings.merged(clientSettings, Map.of("linger.ms", Integer.toString(LINGER_MS)))),
                 new StringSerializer(),
                 new StringSerializer());
         thread.start();
@@ -109,10 +114,7 @@ final class AckedLoad implements AutoCloseable {
 
     private Map<String, Integer> readAll() {
         Map<String, Integer> copies = new HashMap<>();
-        try (var consumer = new KafkaConsumer<>(
-                Map.<String, Object>of("bootstrap.servers", bootstrap),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        try (var consumer = new KafkaConsumer<>(clientSettings, new StringDeserializer(), new StringDeserializer())) {
             List<TopicPartition> partitions = new ArrayList<>();
             consumer.partitionsFor(topic).forEach(p -> partitions.add(new TopicPartition(topic, p.partition())));
             assertThat(partitions)

@@ -2,6 +2,8 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.NodeStarter;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.testing.TestPorts;
@@ -24,6 +26,7 @@ final class ControllerNode implements AutoCloseable {
     private final ItCluster cluster;
     private final Path directory;
     private final Path properties;
+    private final NodeLauncher launcher;
     private Process process;
 
     /**
@@ -31,30 +34,45 @@ final class ControllerNode implements AutoCloseable {
      * @param moreSettings lines of its properties file
      */
     ControllerNode(ItCluster cluster, Path directory, String... moreSettings) throws IOException {
+        this(cluster, directory, new RegentLauncher(), plaintext(cluster) + "\n" + String.join("\n", moreSettings));
+    }
+
+    /** A node with the properties file and the JVM options of broker 1, but with its own listeners. */
+    static ControllerNode likeBrokers(MixedCluster cluster, Path directory, String listeners) throws IOException {
+        String ofBroker = Files.readString(cluster.nodes().local().files().properties(NodeName.broker(1)));
+        return new ControllerNode(cluster.nodes(), directory, cluster.launcher(), ofBroker + "\n" + listeners);
+    }
+
+    private ControllerNode(ItCluster cluster, Path directory, NodeLauncher launcher, String settings)
+            throws IOException {
         this.cluster = cluster;
         this.directory = directory;
+        this.launcher = launcher;
         this.properties = Files.writeString(
                 directory.resolve("controller.properties"),
                 String.join(
                         "\n",
+                        settings,
                         "broker.id=" + ID,
-                        "listeners=PLAINTEXT://127.0.0.1:" + TestPorts.next(),
                         "log.dirs=" + directory.resolve("data"),
-                        "zookeeper.connect=" + cluster.local().zooKeeperConnect(),
-                        "zookeeper.session.timeout.ms=6000",
-                        "zookeeper.connection.timeout.ms=" + ItCluster.TIMEOUT.toMillis(),
-                        "offsets.topic.num.partitions=5",
-                        "offsets.topic.replication.factor="
-                                + cluster.local().brokers().size(),
                         "regent.node.roles=controller",
-                        "regent.controller.preferred=true",
-                        String.join("\n", moreSettings)));
+                        "regent.controller.preferred=true"));
+    }
+
+    private static String plaintext(ItCluster cluster) {
+        return String.join(
+                "\n",
+                "listeners=PLAINTEXT://127.0.0.1:" + TestPorts.next(),
+                "zookeeper.connect=" + cluster.local().zooKeeperConnect(),
+                "zookeeper.session.timeout.ms=6000",
+                "zookeeper.connection.timeout.ms=" + ItCluster.TIMEOUT.toMillis(),
+                "offsets.topic.num.partitions=5",
+                "offsets.topic.replication.factor=" + cluster.local().brokers().size());
     }
 
     /** Starts it, and waits until it is the active controller. */
     void start() {
-        process =
-                NodeStarter.start(new RegentLauncher().brokerCommand(properties), directory.resolve("controller.log"));
+        process = NodeStarter.start(launcher.brokerCommand(properties), directory.resolve("controller.log"));
         Awaitility.await("node " + ID + " is the controller")
                 .atMost(ItCluster.TIMEOUT)
                 .until(() -> {
@@ -63,7 +81,7 @@ final class ControllerNode implements AutoCloseable {
                 });
     }
 
-    private String log() throws IOException {
+    String log() throws IOException {
         return Files.readString(directory.resolve("controller.log"));
     }
 
@@ -100,10 +118,12 @@ final class ControllerNode implements AutoCloseable {
         return Files.exists(directory.resolve("data"));
     }
 
+    /** Prints its log, which is shown if a test has failed. */
     @Override
     public void close() {
         if (process != null) {
             process.destroyForcibly().onExit().join();
+            ItCluster.printLog("the controller", directory.resolve("controller.log"));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.regent.cli.cluster.ClusterState;
 import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.cluster.Readiness;
+import io.regent.cli.common.ClientSettings;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.NodeLauncher;
@@ -75,6 +76,7 @@ final class ItCluster implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Set<Integer> ended = new HashSet<>();
+    private ClientSettings security = ClientSettings.NONE;
 
     private ItCluster(LocalCluster cluster) {
         this.cluster = cluster;
@@ -116,8 +118,8 @@ final class ItCluster implements AutoCloseable {
         }
     }
 
-    private static ItCluster prepare(int brokers, Map<String, String> settings, NodeLauncher launcher)
-            throws IOException {
+    /** Writes the files of a cluster, and starts nothing. */
+    static ItCluster prepare(int brokers, Map<String, String> settings, NodeLauncher launcher) throws IOException {
         NodeArguments.use();
         Path directory = Files.createTempDirectory("regent-it-");
         List<Integer> ports = TestPorts.next(brokers + 1);
@@ -143,12 +145,30 @@ final class ItCluster implements AutoCloseable {
         return cluster.bootstrap();
     }
 
+    int portOf(int broker) {
+        return cluster.portOf(NodeName.broker(broker));
+    }
+
+    /** Sets the keys for TLS and SASL with which this class and its users connect to brokers. */
+    void connectWith(Map<String, String> keys) {
+        security = ClientSettings.of(keys);
+    }
+
+    /** What a Java client needs to connect. */
+    Map<String, String> clientSettings() {
+        return Settings.merged(security.kafka(), Map.of("bootstrap.servers", bootstrap()));
+    }
+
     ZooKeeperView zooKeeper() {
-        return ZooKeeperView.connect(cluster.zooKeeperConnect(), ZOOKEEPER_TIMEOUT_MS);
+        // Secured brokers may use ZooKeeper's port for TLS. Tests read through the plain one, without a login.
+        String address = security.isPlaintext()
+                ? cluster.zooKeeperConnect()
+                : cluster.state().zooKeeperConnect();
+        return ZooKeeperView.connect(address, ZOOKEEPER_TIMEOUT_MS);
     }
 
     Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", bootstrap()));
+        return Admin.create(Map.<String, Object>copyOf(clientSettings()));
     }
 
     /** Creates a topic, and waits until all of its replicas are in sync in the metadata of every broker. */
@@ -347,7 +367,7 @@ final class ItCluster implements AutoCloseable {
     }
 
     BrokerProbe probe(NodeName broker) throws IOException {
-        return BrokerProbe.connect("127.0.0.1", cluster.portOf(broker), ANSWER_TIMEOUT_MS);
+        return BrokerProbe.connect("127.0.0.1", cluster.portOf(broker), security, ANSWER_TIMEOUT_MS);
     }
 
     /**
@@ -409,7 +429,7 @@ final class ItCluster implements AutoCloseable {
                     nodes.stream()
                             .filter(node -> !cluster.stateOf(node).alive())
                             .forEach(cluster::start);
-                    new Readiness(cluster, 0).awaitBrokers(nodes);
+                    new Readiness(cluster, security, 0).awaitBrokers(nodes);
                     return true;
                 });
     }
@@ -459,7 +479,7 @@ final class ItCluster implements AutoCloseable {
     }
 
     Readiness readiness() {
-        return new Readiness(cluster, TIMEOUT.toMillis());
+        return new Readiness(cluster, security, TIMEOUT.toMillis());
     }
 
     /** Starts all brokers that do not run, and waits until all serve. */
@@ -474,16 +494,16 @@ final class ItCluster implements AutoCloseable {
     @Override
     public void close() {
         cluster.kill();
-        cluster.nodes().forEach(this::printLog);
+        cluster.nodes()
+                .forEach(node -> printLog(node.displayName(), cluster.files().log(node)));
         cluster.purge();
     }
 
-    private void printLog(NodeName node) {
-        Path log = cluster.files().log(node);
+    static void printLog(String node, Path log) {
         if (Files.exists(log)) {
             try {
                 List<String> lines = Files.readAllLines(log);
-                System.out.println("--- the log of " + node.displayName());
+                System.out.println("--- the log of " + node);
                 lines.subList(Math.max(0, lines.size() - SHOWN_LOG_LINES), lines.size())
                         .forEach(System.out::println);
             } catch (IOException e) {

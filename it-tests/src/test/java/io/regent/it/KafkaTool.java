@@ -14,6 +14,8 @@ enum KafkaTool {
     ELECTION("org.apache.kafka.tools.LeaderElectionCommand"),
     REASSIGN("org.apache.kafka.tools.reassign.ReassignPartitionsCommand"),
     CONFIGS("kafka.admin.ConfigCommand"),
+    ACLS("kafka.admin.AclCommand"),
+    TOKENS("org.apache.kafka.tools.DelegationTokenCommand"),
     TRANSACTIONS("org.apache.kafka.tools.TransactionsCommand"),
     API_VERSIONS("kafka.admin.BrokerApiVersionsCommand");
 
@@ -25,6 +27,13 @@ enum KafkaTool {
 
     Result run(ItCluster cluster, String... arguments) throws IOException, InterruptedException {
         return ToolProcess.run(mainClass, joined(List.of("--bootstrap-server", cluster.bootstrap()), arguments));
+    }
+
+    /** Runs a tool with a file of client settings. */
+    Result run(String bootstrap, Path clientFile, String... arguments) throws IOException, InterruptedException {
+        String option = this == ELECTION ? "--admin.config" : "--command-config";
+        return ToolProcess.run(
+                mainClass, joined(List.of("--bootstrap-server", bootstrap, option, clientFile.toString()), arguments));
     }
 
     /** Runs a tool that has to succeed, and returns its output. */

@@ -9,7 +9,6 @@ import io.regent.metadata.znode.ControllerZnode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -40,11 +39,21 @@ final class MixedCluster implements AutoCloseable {
     /** Starts ZooKeeper, then the broker that is to become the controller, then the others. */
     static MixedCluster startWithController(
             int controller, int brokers, MixedLauncher launcher, Map<String, String> more) throws Exception {
-        Map<String, String> settings = new HashMap<>(SETTINGS);
-        settings.putAll(more);
-        ItCluster started = ItCluster.startZooKeeperFor(brokers, settings, launcher);
+        return startWithController(controller, brokers, launcher, more, ItCluster::startZooKeeper);
+    }
+
+    /** Changes the files of a cluster whose nodes have not started, and starts its ZooKeeper. */
+    interface Preparation {
+        void startZooKeeperOf(ItCluster cluster) throws Exception;
+    }
+
+    static MixedCluster startWithController(
+            int controller, int brokers, MixedLauncher launcher, Map<String, String> more, Preparation preparation)
+            throws Exception {
+        ItCluster started = ItCluster.prepare(brokers, Settings.merged(SETTINGS, more), launcher);
         MixedCluster mixed = new MixedCluster(launcher, started);
         try {
+            preparation.startZooKeeperOf(started);
             started.startBroker(controller);
             started.awaitServing(controller);
             for (NodeName other : started.local().brokers()) {
@@ -55,7 +64,7 @@ final class MixedCluster implements AutoCloseable {
             started.readiness().awaitBrokers(started.local().brokers());
             assertThat(started.controller().brokerId()).isEqualTo(controller);
             return mixed;
-        } catch (RuntimeException | AssertionError e) {
+        } catch (Exception | AssertionError e) {
             mixed.close();
             throw e;
         }
@@ -92,7 +101,7 @@ final class MixedCluster implements AutoCloseable {
     }
 
     int portOf(int broker) {
-        return cluster.local().portOf(NodeName.broker(broker));
+        return cluster.portOf(broker);
     }
 
     private Path dataOf(int broker) {

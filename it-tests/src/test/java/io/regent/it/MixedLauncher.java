@@ -9,12 +9,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Starts each broker of a cluster as Regent or Apache Kafka, as selected by the test. The selection may change between two
  * starts.
  *
- * <p>One thread. By default brokers are Regent's. ZooKeeper always is.
+ * <p>One thread. By default brokers and ZooKeeper are Regent's.
  */
 final class MixedLauncher implements NodeLauncher {
 
@@ -28,6 +29,8 @@ final class MixedLauncher implements NodeLauncher {
 
     private final NodeLauncher regent = new RegentLauncher();
     private final Map<String, NodeLauncher> chosen = new HashMap<>();
+    private Function<Path, List<String>> zooKeeper = regent::zooKeeperCommand;
+    private List<String> jvmOptions = List.of();
 
     /** Selects the Apache Kafka of a peer module for these brokers. */
     MixedLauncher kafka(String peer, int... brokers) {
@@ -46,6 +49,26 @@ final class MixedLauncher implements NodeLauncher {
         return this;
     }
 
+    /** Selects the ZooKeeper server that comes with the Apache Kafka of a peer module. */
+    MixedLauncher kafkasZooKeeper(String peer) {
+        zooKeeper = properties -> PeerProcess.builder(
+                        peer, "org.apache.zookeeper.server.quorum.QuorumPeerMain", properties.toString())
+                .command();
+        return this;
+    }
+
+    /** Sets further options for the JVMs of all nodes. */
+    MixedLauncher jvmOptions(List<String> options) {
+        jvmOptions = options;
+        return this;
+    }
+
+    private List<String> withJvmOptions(List<String> command) {
+        List<String> all = new ArrayList<>(command);
+        all.addAll(1, jvmOptions);
+        return all;
+    }
+
     private static List<String> kafkaJvm() {
         List<String> jvm = new ArrayList<>(SMALL_JVM);
         Path logging = Path.of("target", "test-classes", "kafka-log4j.properties");
@@ -60,12 +83,12 @@ final class MixedLauncher implements NodeLauncher {
 
     @Override
     public List<String> zooKeeperCommand(Path properties) {
-        return regent.zooKeeperCommand(properties);
+        return withJvmOptions(zooKeeper.apply(properties));
     }
 
     @Override
     public List<String> brokerCommand(Path properties) {
         String node = properties.getParent().getFileName().toString();
-        return chosen.getOrDefault(node, regent).brokerCommand(properties);
+        return withJvmOptions(chosen.getOrDefault(node, regent).brokerCommand(properties));
     }
 }

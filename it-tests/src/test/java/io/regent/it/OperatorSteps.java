@@ -105,7 +105,7 @@ final class OperatorSteps implements AutoCloseable {
                         .all()
                         .get());
         Map<String, Object> settings =
-                Map.of("bootstrap.servers", cluster.nodes().bootstrap(), "enable.idempotence", "false");
+                Map.copyOf(Settings.merged(cluster.nodes().clientSettings(), Map.of("enable.idempotence", "false")));
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int partition = 0; partition < brokers.size(); partition++) {
                 var large = new ProducerRecord<byte[], byte[]>(topic, partition, null, new byte[8_192]);
@@ -165,7 +165,7 @@ final class OperatorSteps implements AutoCloseable {
     void movePartitionAlong(int... brokers) throws Exception {
         String topic = "moved";
         create(topic, List.of(List.of(brokers[0])));
-        try (AckedLoad load = new AckedLoad(cluster.nodes().bootstrap(), topic)) {
+        try (AckedLoad load = new AckedLoad(cluster.nodes().clientSettings(), topic)) {
             load.awaitMore(50);
             for (int i = 1; i < brokers.length; i++) {
                 List<List<Integer>> target = List.of(List.of(brokers[i]));

@@ -47,7 +47,15 @@ final class PeerProcess {
 
     /** Runs a main class with a peer's jars and this module's test classes. */
     static Result java(String peer, String mainClass, String... arguments) throws IOException, InterruptedException {
-        return run(command(peerOptions(peer, mainClass), arguments), "");
+        return java(peer, List.of(), mainClass, arguments);
+    }
+
+    /** The same, with further options of the JVM. */
+    static Result java(String peer, List<String> jvm, String mainClass, String... arguments)
+            throws IOException, InterruptedException {
+        List<String> options = new ArrayList<>(jvm);
+        options.addAll(peerOptions(peer, mainClass));
+        return run(command(options, arguments), "");
     }
 
     /** As {@link #java}, but returns at once: the caller reads the output and ends the process. */
@@ -92,7 +100,8 @@ final class PeerProcess {
         return run(command, Map.of(), input);
     }
 
-    private static Result run(List<String> command, Map<String, String> environment, String input)
+    /** The same, with additional environment variables. */
+    static Result run(List<String> command, Map<String, String> environment, String input)
             throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);

@@ -28,9 +28,13 @@ public final class Readiness {
     private String lastError = "";
 
     public Readiness(LocalCluster cluster, long timeoutMs) {
+        this(cluster, cluster.clientSettings(), timeoutMs);
+    }
+
+    public Readiness(LocalCluster cluster, ClientSettings settings, long timeoutMs) {
         this.cluster = cluster;
         this.timeoutMs = timeoutMs;
-        this.settings = cluster.clientSettings();
+        this.settings = settings;
     }
 
     /** Waits until all ZooKeeper servers respond. */

@@ -74,7 +74,14 @@ public final class ConfigZnode {
         if (data == null || data.length == 0 || Arrays.equals(data, NO_OVERRIDES)) {
             return new TreeMap<>();
         }
-        return Json.read(path, data, json -> config(new Fields(path, json)));
+        try {
+            return Json.read(path, data, json -> config(new Fields(path, json)));
+        } catch (BadZnodeException e) {
+            // The parser's message quotes the data.
+            boolean hasSecrets =
+                    path.startsWith(EntityType.USERS.parent()) || path.startsWith(EntityType.BROKERS.parent());
+            throw hasSecrets ? new BadZnodeException(path, "it is not a configuration in JSON") : e;
+        }
     }
 
     private static SortedMap<String, String> config(Fields fields) throws IOException, BadZnodeException {

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
@@ -74,7 +75,17 @@ final class SecuredServer implements AutoCloseable {
             setUp.accept(server);
             server.bind();
             server.measureIn(sensors);
-            server.serve(request -> handler.handle(request));
+            server.serve(new RequestHandler() {
+                @Override
+                public void handle(Request request) {
+                    handler.handle(request);
+                }
+
+                @Override
+                public ApiVersionsResponse apiVersions() {
+                    return handler.apiVersions();
+                }
+            });
         } catch (RuntimeException e) {
             close();
             throw e;

@@ -67,7 +67,6 @@
       <!-- Kafka's validator of OAuth tokens needs it. -->
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kerby</groupId>

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** What is logged at any level until this is closed, with stack traces. */
 public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private static final List<String> LOGGERS =
-            List.of("io.regent", "org.apache.kafka.common.security", "io.netty.handler.ssl");
+            List.of("io.regent", "org.apache.kafka.common.security", "io.netty.handler.ssl", "org.jose4j");
 
     private final List<Logger> loggers =
             LOGGERS.stream().map(name -> (Logger) LoggerFactory.getLogger(name)).toList();

@@ -140,6 +140,7 @@ class LoginFloodTest {
                 System.getProperty("java.class.path"),
                 Listener.class.getName(),
                 protocol.name,
+                "regent.login.timeout.ms=" + LOGIN_TIMEOUT.toMillis(),
                 "listeners=SECURED://127.0.0.1:" + port));
         TestCertificates.broker().forEach((key, value) -> command.add(key + "=" + value));
         server = new ProcessBuilder(command)

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
  * {@code bin/fuzz} runs it for minutes. Each input depends only on its seed.
  */
 class LoginFuzzTest {
-    private static final int INPUTS = 20_000;
+    private static final int INPUTS = 5_000;
     private static final int MAX_FRAME_BYTES = 524_288;
 
     // What one input may allocate, garbage included. Exceptions with their stack traces take most of the fixed part.

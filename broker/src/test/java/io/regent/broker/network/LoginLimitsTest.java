@@ -46,6 +46,18 @@ class LoginLimitsTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"SSL", "SASL_PLAINTEXT"})
+    void aProbeOfThePortIsClosedAtOnceAndIsNoFailedLogin(SecurityProtocol protocol) throws Exception {
+        try (SecuredServer server = new SecuredServer(protocol, Map.of());
+                TestClient probe = new TestClient(server.port())) {
+            probe.shutdownOutput();
+
+            assertThat(probe.isClosedByServer()).isTrue();
+            assertThat(server.metric("failed-authentication-total")).isZero();
+        }
+    }
+
     @Test
     void aConnectionThatHasLoggedInOutlivesTheTimeLimit() throws Exception {
         try (SecuredServer server = new SecuredServer(SASL_PLAINTEXT, Map.of("regent.login.timeout.ms", "4000"));

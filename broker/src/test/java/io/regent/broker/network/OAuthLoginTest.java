@@ -92,6 +92,8 @@ class OAuthLoginTest {
                         .isEmpty();
             }
             assertThatThrownBy(() -> server.connect(unsignedLogin())).isInstanceOf(SaslAuthenticationException.class);
+            assertThat(log.containing("Refusing an OAUTHBEARER token").getFirst())
+                    .contains("invalid signature");
             assertThat(log.containing("OAUTHBEARER tokens")).isEmpty();
         }
     }

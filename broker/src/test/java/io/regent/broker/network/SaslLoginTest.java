@@ -216,9 +216,7 @@ class SaslLoginTest {
                 "num.network.threads",
                 "1",
                 PREFIX + "plain.sasl.server.callback.handler.class",
-                SlowDirectory.class.getName(),
-                "regent.login.timeout.ms",
-                "120000");
+                SlowDirectory.class.getName());
         try (SecuredServer server = new SecuredServer(SASL_PLAINTEXT, keys);
                 TestClient slow = new TestClient(server.port())) {
             slow.call(handshake("PLAIN", 1), 0);
@@ -285,9 +283,9 @@ class SaslLoginTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "org.apache.kafka.common.security.plain.PlainLoginModule required hunter2;|is not one JAAS entry",
-                "org.apache.kafka.common.security.plain.PlainLoginModule hunter2 user_a=b;|is not one JAAS entry",
-                "org.apache.kafka.common.security.plain.PlainLoginModule required user_a=hunter2|is not one JAAS entry",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required hunter2;|one JAAS entry",
+                "org.apache.kafka.common.security.plain.PlainLoginModule hunter2 user_a=b;|one JAAS entry",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required user_a=hunter2|one JAAS entry",
                 "com.example.Missing required password=hunter2;|No LoginModule found for com.example.Missing",
                 "com.sun.security.auth.module.JndiLoginModule required password=hunter2;|not allowed"
             })

@@ -52,6 +52,7 @@ final class SecuredServer implements AutoCloseable {
         Map<String, String> keys = protocol.name.endsWith("SSL") ? TestCertificates.broker() : new HashMap<>();
         keys.put("listeners", "SECURED://127.0.0.1:0");
         keys.put("listener.security.protocol.map", "SECURED:" + protocol);
+        keys.put("regent.login.timeout.ms", "120000");
         keys.put("inter.broker.listener.name", "SECURED");
         keys.put("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
         keys.put(
@@ -155,7 +156,7 @@ final class SecuredServer implements AutoCloseable {
 
     double metric(String name) {
         return (double) sensors.metric(sensors.metricName(
-                        name, "socket-server-metrics", "listener", "SECURED", "networkProcessor", "0"))
+                        name, "socket-server-metrics", Map.of("listener", "SECURED", "networkProcessor", "0")))
                 .metricValue();
     }
 

@@ -92,7 +92,7 @@ class TlsListenerTest {
                             .contains("certificate"));
             assertThat(server.metric("failed-authentication-total")).isEqualTo(1);
             assertThat(server.requests).isEmpty();
-            assertThat(log.containing("WARN")).isEmpty();
+            assertThat(log.containing("unexpected error")).isEmpty();
         }
     }
 

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.regent.broker.network.decode.FrameAssembler;
@@ -59,6 +60,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     private ChannelHandlerContext context;
     private State state = State.AUTHENTICATING;
     private boolean reauthenticating;
+    private boolean inputEnded;
     private long beganNs;
     private long receivedBytes;
     private Future<?> deadline;
@@ -154,6 +156,20 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
             listener.pending.hold(this, receivedBytes);
         }
         ctx.fireChannelRead(message);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        inputEnded |= event instanceof ChannelInputShutdownEvent;
+        ctx.fireUserEventTriggered(event);
+        closeIfHandshakeAbandoned();
+    }
+
+    /** The connection closes after a last flush, which the TLS handler would hold back until the end of its handshake. */
+    private void closeIfHandshakeAbandoned() {
+        if (inputEnded && state == State.TLS_HANDSHAKE && step == null) {
+            context.close();
+        }
     }
 
     /** The TLS handler asks for more whenever a read has yielded nothing, which would spin while the connection must not read. */
@@ -292,6 +308,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         if (next != null) {
             run(next);
         }
+        closeIfHandshakeAbandoned();
         if (!isBusy()) {
             owner.loginContinues();
         }
@@ -319,7 +336,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
                         TimeUnit.MILLISECONDS);
     }
 
-    /** Closes without a word, so that a peer that does not read cannot delay it. */
+    /** Closes without writing, so that a peer that does not read cannot delay it. */
     private void abort(String reason) {
         if (state != State.ENDED) {
             fail(reason);

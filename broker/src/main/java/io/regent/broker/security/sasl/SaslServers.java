@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
 public final class SaslServers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SaslServers.class);
 
+    private static final String TOKEN_VALIDATOR_KEY =
+            ListenerName.saslMechanismPrefix(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)
+                    + BrokerSecurityConfigs.SASL_SERVER_CALLBACK_HANDLER_CLASS_CONFIG;
+
     private final ListenerName listener;
     private final SecurityProtocol protocol;
     private final Function<Short, ApiVersionsResponse> apiVersions;
@@ -69,7 +73,11 @@ public final class SaslServers implements AutoCloseable {
         Map<String, JaasContext> entries = new HashMap<>();
         mechanisms.forEach(mechanism -> entries.put(mechanism, JaasEntries.load(listener, mechanism, values)));
         builder = new Builder(entries, credentials);
-        builder.logIn(values);
+        Map<String, Object> handlerValues = new HashMap<>(values);
+        if (SignedTokenValidator.replaces(values.get(TOKEN_VALIDATOR_KEY))) {
+            handlerValues.put(TOKEN_VALIDATOR_KEY, SignedTokenValidator.class);
+        }
+        builder.logIn(handlerValues);
         // Only now, since login modules register their mechanisms when they are loaded.
         for (String mechanism : mechanisms) {
             if (!isProvided(mechanism)) {
@@ -101,15 +109,13 @@ public final class SaslServers implements AutoCloseable {
     }
 
     private void warnOfUnverifiedTokens(Map<String, Object> values) {
-        String key = ListenerName.saslMechanismPrefix(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)
-                + BrokerSecurityConfigs.SASL_SERVER_CALLBACK_HANDLER_CLASS_CONFIG;
-        Object validator = values.get(key);
+        Object validator = values.get(TOKEN_VALIDATOR_KEY);
         if (validator == null || validator.equals(OAuthBearerUnsecuredValidatorCallbackHandler.class)) {
             LOG.warn(
                     "Listener {} accepts unsigned OAUTHBEARER tokens, so anybody can log in as any user. Set {}{} to a validator such as {}.",
                     listener.value(),
                     listener.configPrefix(),
-                    key,
+                    TOKEN_VALIDATOR_KEY,
                     OAuthBearerValidatorCallbackHandler.class.getName());
         } else if (validator instanceof Class<?> named
                 && OAuthBearerValidatorCallbackHandler.class.isAssignableFrom(named)) {

@@ -18,6 +18,16 @@
     </encoder>
   </appender>
 
+  <!-- For a logger that prints the content of znodes at DEBUG, credentials among them, since levels can be changed at run time. -->
+  <appender name="WITHOUT_DEBUG" class="ConsoleAppender">
+    <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
+      <level>INFO</level>
+    </filter>
+    <encoder class="PatternLayoutEncoder">
+      <pattern>[%d{yyyy-MM-dd HH:mm:ss.SSS}] %level %msg \(%logger\)%n</pattern>
+    </encoder>
+  </appender>
+
   <condition class="ch.qos.logback.core.boolex.IsPropertyDefinedCondition">
     <key>regent.log.dir</key>
   </condition>
@@ -44,7 +54,9 @@
   <!-- ZooKeeper prints its whole environment at INFO, Kafka's clients their whole configuration. -->
   <logger name="org.apache.zookeeper" level="${regent.log.level.libraries:-WARN}"/>
   <!-- One stack trace a second while ZooKeeper is unreachable; Regent logs the outage in one line. -->
-  <logger name="org.apache.zookeeper.ClientCnxn" level="ERROR"/>
+  <logger name="org.apache.zookeeper.ClientCnxn" level="ERROR" additivity="false">
+    <appender-ref ref="WITHOUT_DEBUG"/>
+  </logger>
   <logger name="org.apache.zookeeper.ClientCnxnSocketNetty" level="ERROR"/>
   <!-- A warning for each connection of a client that has no certificate. -->
   <logger name="org.apache.zookeeper.common.ClientX509Util" level="ERROR"/>

@@ -9,6 +9,7 @@ import io.regent.broker.config.ConfigLayers;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.KeysWithoutEffect;
+import io.regent.broker.security.sasl.ListenerValues;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -66,6 +68,14 @@ class EveryKeyTest {
             List.of("principal.builder.class"),
             "YammerReportersIT",
             List.of("kafka.metrics.polling.interval.secs"));
+
+    /** Kafka's own classes read these from a copy of a listener's values, when the listener opens. */
+    private static final Pattern OF_A_SECURED_LISTENER =
+            Pattern.compile("ssl\\..*|sasl\\..*|connections\\.max\\.reauth\\.ms");
+
+    /** {@code DynamicListenersTest} shows the effect of a change; the last one applies to listeners that open afterwards. */
+    private static final List<String> OF_THE_SET_OF_LISTENERS =
+            List.of("listeners", "advertised.listeners", "listener.security.protocol.map", "principal.builder.class");
 
     private static final DynamicKeys KEYS = new DynamicKeys(BrokerConfig.definitions());
     private static final Set<String> READ = new TreeSet<>();
@@ -179,6 +189,7 @@ class EveryKeyTest {
         assertThat(keysWithEffect()
                         .filter(key -> !READ.contains(key)
                                 && !REFUSED.containsKey(key)
+                                && !OF_A_SECURED_LISTENER.matcher(key).matches()
                                 && SHOWN_BY.values().stream().noneMatch(keys -> keys.contains(key))))
                 .isEmpty();
     }
@@ -187,8 +198,25 @@ class EveryKeyTest {
     void everyDynamicKeyIsReadAgainAtAChange() {
         assertThat(keysWithEffect().filter(key -> KEYS.refusal(key, true).isEmpty()))
                 .isNotEmpty()
-                .filteredOn(key -> !READ_AT_A_CHANGE.contains(key))
+                .filteredOn(key -> !READ_AT_A_CHANGE.contains(key)
+                        && !OF_THE_SET_OF_LISTENERS.contains(key)
+                        && !OF_A_SECURED_LISTENER.matcher(key).matches())
                 .isEmpty();
+    }
+
+    @Test
+    void aListenerGetsEveryKeyOfTlsAndSasl() {
+        BrokerConfig config = BrokerConfig.fromMap(Map.of(
+                "zookeeper.connect",
+                "127.0.0.1:2181",
+                "listeners",
+                "SSL://127.0.0.1:0",
+                "inter.broker.listener.name",
+                "SSL"));
+        assertThat(keysWithEffect().filter(OF_A_SECURED_LISTENER.asMatchPredicate()))
+                .isNotEmpty()
+                .isSubsetOf(ListenerValues.of(config, config.interBrokerListenerName())
+                        .keySet());
     }
 
     @Test

@@ -69,9 +69,10 @@ class EveryKeyTest {
             "YammerReportersIT",
             List.of("kafka.metrics.polling.interval.secs"));
 
-    /** Kafka's own classes read these from a copy of a listener's values, when the listener opens. */
+    /** These are read from a copy of a listener's values, most by Kafka's own classes. */
     private static final Pattern OF_A_SECURED_LISTENER =
-            Pattern.compile("ssl\\..*|sasl\\..*|connections\\.max\\.reauth\\.ms");
+            Pattern.compile("ssl\\..*|sasl\\..*|connections\\.max\\.reauth\\.ms"
+                    + "|connection\\.failed\\.authentication\\.delay\\.ms|regent\\.login\\.timeout\\.ms");
 
     /** {@code DynamicListenersTest} shows the effect of a change; the last one applies to listeners that open afterwards. */
     private static final List<String> OF_THE_SET_OF_LISTENERS =

@@ -96,7 +96,7 @@ class ConfigRequestsTest {
         assertThat(described.get("delete.topic.enable").value()).isEqualTo("true");
         assertThat(described.get("inter.broker.protocol.version").value()).isEqualTo("3.9-IV0");
         assertThat(described.get("log.dirs").isReadOnly()).isTrue();
-        assertThat(described.get("listeners").isReadOnly()).isTrue();
+        assertThat(described.get("listeners").isReadOnly()).isFalse();
         assertThat(described.get("ssl.keystore.password").isSensitive()).isTrue();
         assertThat(described.get("num.io.threads").documentation()).isNotBlank();
     }

@@ -39,11 +39,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConformanceIT {
     private static final List<String> SCRIPTS =
-            List.of("cluster", "produce", "fetch", "topics", "configs", "groups", "transactions");
+            List.of("cluster", "unsecured", "produce", "fetch", "topics", "configs", "groups", "transactions");
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
 
     /** One coordinator of each kind, short pauses, and nothing that happens by itself on a slow machine. */
-    private static final Map<String, String> SETTINGS = Map.of(
+    static final Map<String, String> SETTINGS = Map.of(
             "offsets.topic.num.partitions", "1",
             "transaction.state.log.num.partitions", "1",
             "replica.fetch.backoff.ms", "20",

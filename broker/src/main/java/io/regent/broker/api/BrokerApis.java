@@ -237,10 +237,7 @@ public final class BrokerApis implements AutoCloseable {
                         mutation(new CreatePartitionsHandler(controller, metadata)))
                 .register(
                         ApiKeys.DELETE_TOPICS, Rule.IN_HANDLER, mutation(new DeleteTopicsHandler(controller, metadata)))
-                .register(
-                        ApiKeys.ELECT_LEADERS,
-                        Rule.onCluster(AclOperation.ALTER),
-                        new ElectLeadersHandler(controller, metadata))
+                .register(ApiKeys.ELECT_LEADERS, Rule.IN_HANDLER, new ElectLeadersHandler(controller, metadata))
                 .register(
                         ApiKeys.DESCRIBE_CONFIGS,
                         Rule.IN_HANDLER,

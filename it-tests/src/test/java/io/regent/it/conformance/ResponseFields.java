@@ -49,6 +49,11 @@ final class ResponseFields {
             "entityType",
             "entityName",
             "feature",
+            "patternType",
+            "principal",
+            "operation",
+            "permissionType",
+            "tokenId",
             "isFutureKey");
 
     /** Kafka's classes link the elements of a collection by these. */
@@ -147,6 +152,7 @@ final class ResponseFields {
                 fields.put(field.getName(), read(field, message));
             }
         }
+        fields.computeIfPresent("partitionErrorCode", (name, code) -> Errors.forCode((Short) code));
         if (fields.get("errorCode") instanceof Short code) {
             Errors error = Errors.forCode(code);
             fields.put("errorCode", error);

@@ -25,7 +25,19 @@ public final class Script {
     private final Map<ApiKeys, String> defaults = new EnumMap<>(ApiKeys.class);
     private final List<Step> steps = new ArrayList<>();
 
+    private final boolean allVersions;
+
     public Script(String name) {
+        this(name, true);
+    }
+
+    /** Each case only in the first and the last of its versions. */
+    public static Script shortened(String name) {
+        return new Script(name, false);
+    }
+
+    private Script(String name, boolean allVersions) {
+        this.allVersions = allVersions;
         for (String line : lines(text("defaults"))) {
             defaults.put(apiOf(line), line.substring(line.indexOf(' ')) + ",");
         }
@@ -52,7 +64,9 @@ public final class Script {
                 .mapToInt(line -> apiOf(line).latestVersion(false))
                 .max()
                 .orElse(0);
-        for (int version = number(title.group(2), newest); version <= number(title.group(3), newest); version++) {
+        int first = number(title.group(2), newest);
+        int last = number(title.group(3), newest);
+        for (int version = first; version <= last; version += allVersions ? 1 : Math.max(1, last - first)) {
             StringBuilder common = new StringBuilder();
             for (String written : lines) {
                 String line = written.replace("$v", Integer.toString(version));

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +19,7 @@ public final class ScriptClient implements AutoCloseable {
     /** Every client repeats a request after these, and only timing decides who gets them. */
     private static final Set<String> PASSING = Set.of("COORDINATOR_LOAD_IN_PROGRESS", "CONCURRENT_TRANSACTIONS");
 
+    private static final String DENIED = "_AUTHORIZATION_FAILED";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     /** After one wait in vain the test has failed. The rest runs to show more differences, and must not take hours. */
@@ -27,29 +27,41 @@ public final class ScriptClient implements AutoCloseable {
 
     private final Map<Integer, Integer> ports;
     private final Variables variables;
+    private final Optional<String> user;
     private final Map<Integer, Wire> wires = new HashMap<>();
     private final Deque<Wire> waiting = new ArrayDeque<>();
     private Duration timeout;
 
     /** @param ports by broker id */
     public ScriptClient(Map<Integer, Integer> ports, Path directory, Duration timeout) {
+        this(ports, new Variables(ports, directory), Optional.empty(), timeout);
+    }
+
+    /** @param user who logs in on each connection */
+    ScriptClient(Map<Integer, Integer> ports, Variables variables, Optional<String> user, Duration timeout) {
         this.ports = ports;
-        this.variables = new Variables(ports, directory);
+        this.variables = variables;
+        this.user = user;
         this.timeout = timeout;
     }
 
     /** The fields of each step's response. */
     public List<Map<String, String>> run(Script script) {
-        List<Map<String, String>> answers = new ArrayList<>();
-        for (Step step : script.steps()) {
-            try {
-                answers.add(run(step));
-            } catch (IOException | RuntimeException e) {
-                timeout = TIMEOUT_AFTER_FAILURE;
-                answers.add(Map.of(Difference.FAILURE, e.toString()));
-            }
+        return script.steps().stream().map(this::responseTo).toList();
+    }
+
+    Map<String, String> responseTo(Step step) {
+        try {
+            return run(step);
+        } catch (IOException | RuntimeException e) {
+            timeout = TIMEOUT_AFTER_FAILURE;
+            return Map.of(Difference.FAILURE, e.toString());
         }
-        return answers;
+    }
+
+    /** Whether a response denies the request or one of its items. */
+    static boolean isDenial(Map<String, String> fields) {
+        return fields.values().stream().anyMatch(value -> value.endsWith(DENIED));
     }
 
     private Map<String, String> run(Step step) throws IOException {
@@ -84,6 +96,9 @@ public final class ScriptClient implements AutoCloseable {
         if (wire == null || wire.isClosed()) {
             wire = new Wire(ports.get(step.broker()), timeout);
             wires.put(step.broker(), wire);
+            if (user.isPresent()) {
+                wire.logIn(user.get());
+            }
         }
         wire.send(
                 step.api(),
@@ -98,21 +113,24 @@ public final class ScriptClient implements AutoCloseable {
 
     private static boolean isAwaited(Step step, Optional<ApiMessage> response) {
         Map<String, String> fields = fields(step, response, (name, value) -> value);
+        boolean reached = step.pairs("until").entrySet().stream()
+                .allMatch(wanted -> valuesOf(wanted.getKey(), fields).equals(List.of(wanted.getValue())));
         return fields.values().stream().noneMatch(PASSING::contains)
-                && step.pairs("until").entrySet().stream()
-                        .allMatch(wanted -> valuesOf(wanted.getKey(), fields).equals(List.of(wanted.getValue())));
+                && (reached || (isDenial(fields) && !step.has("as")));
     }
 
     private Map<String, String> compared(Step step, Optional<ApiMessage> response) {
-        step.pairs("keep")
-                .forEach((name, field) -> variables.keep(
-                        name,
-                        field,
-                        valuesOf(field, fields(step, response, (any, value) -> value))
-                                .getFirst()));
+        Map<String, String> sent = step.has("keep") ? fields(step, response, (any, value) -> value) : Map.of();
+        if (step.has("as") || !isDenial(sent)) {
+            step.pairs("keep")
+                    .forEach((name, field) ->
+                            variables.keep(name, field, valuesOf(field, sent).getFirst()));
+        }
         Map<String, String> fields = new HashMap<>(fields(step, response, variables::mask));
         for (String ignored : step.words("ignore")) {
-            fields.keySet().removeIf(path -> path.contains(ignored));
+            fields.entrySet()
+                    .removeIf(field -> field.getKey().contains(ignored)
+                            && !field.getValue().endsWith(DENIED));
         }
         return fields;
     }

@@ -1,6 +1,7 @@
 package io.regent.it.conformance;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,12 +22,18 @@ record Step(
         String defaults,
         String fields,
         Map<String, String> clauses) {
-    private static final Set<String> CLAUSES = Set.of("until", "keep", "ignore", "later", "collect", "unanswered");
+    private static final Set<String> CLAUSES =
+            Set.of("until", "keep", "ignore", "later", "collect", "unanswered", "as");
 
     Step {
         if (!CLAUSES.containsAll(clauses.keySet())) {
             throw new IllegalArgumentException(title + ": " + clauses.keySet() + " are not all among " + CLAUSES);
         }
+    }
+
+    /** The same request, to be sent once and only compared. */
+    Step once() {
+        return new Step(title, api, version, broker, defaults, fields, Maps.filterKeys(clauses, "ignore"::equals));
     }
 
     boolean has(String clause) {

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -18,7 +19,7 @@ final class Variables {
     private static final Pattern USE = Pattern.compile("\\$([a-zA-Z]+)");
     private static final Pattern RANDOM_SUFFIX = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     private static final Set<String> ARBITRARY =
-            Set.of("topicId", "clusterId", "producerId", "sessionId", "usableBytes");
+            Set.of("topicId", "clusterId", "producerId", "sessionId", "usableBytes", "tokenId", "hmac");
     private static final Set<String> UNSET = Set.of("", "-1", Uuid.ZERO_UUID.toString());
 
     private final long startMs = System.currentTimeMillis();
@@ -37,8 +38,13 @@ final class Variables {
     }
 
     void keep(String name, String field, String value) {
-        values.put(name, value);
+        values.put(name, field.equals("hmac") ? escaped(value) : value);
         names.putIfAbsent(kindOf(field) + value, "$" + name);
+    }
+
+    /** Any bytes, as the content of a JSON string. */
+    private static String escaped(String bytes) {
+        return bytes.chars().mapToObj(each -> "\\u%04x".formatted(each)).collect(Collectors.joining());
     }
 
     String resolve(String text) {

@@ -11,12 +11,16 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
 
 /** A connection to a broker that sends whatever it is given. One thread at a time. */
 final class Wire implements AutoCloseable {
@@ -28,6 +32,25 @@ final class Wire implements AutoCloseable {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout((int) timeout.toMillis());
         socket.setTcpNoDelay(true);
+    }
+
+    /** Logs in by SASL/PLAIN, with the user's name as the password. */
+    void logIn(String user) throws IOException {
+        send(
+                ApiKeys.SASL_HANDSHAKE,
+                (short) 1,
+                new Struct(SaslHandshakeRequestData.SCHEMA_1).set("mechanism", "PLAIN"));
+        if (receive().isEmpty()) {
+            throw new IOException("the listener has refused the SASL handshake");
+        }
+        ByteBuffer credentials = ByteBuffer.wrap(Utils.utf8("\0" + user + "\0" + user));
+        send(
+                ApiKeys.SASL_AUTHENTICATE,
+                (short) 1,
+                new Struct(SaslAuthenticateRequestData.SCHEMA_1).set("auth_bytes", credentials));
+        if (!(receive().orElse(null) instanceof SaslAuthenticateResponseData response) || response.errorCode() != 0) {
+            throw new IOException(user + " could not log in");
+        }
     }
 
     void send(ApiKeys api, short version, Struct body) throws IOException {

@@ -19,10 +19,10 @@ final class ConfigRights {
     static void require(Access access, AclOperation operation, ConfigResource.Type type, String name) {
         if (type == ConfigResource.Type.TOPIC) {
             if (!access.allows(operation, ResourceType.TOPIC, name)) {
-                throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
+                throw Errors.TOPIC_AUTHORIZATION_FAILED.exception("The request needs " + operation + " on the topic");
             }
         } else if (type != ConfigResource.Type.UNKNOWN && !access.allowsOnCluster(operation)) {
-            throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+            throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception("The request needs " + operation + " on the cluster");
         }
     }
 }

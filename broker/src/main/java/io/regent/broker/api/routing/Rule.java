@@ -30,7 +30,12 @@ public interface Rule {
     void check(Request request);
 
     static Rule onCluster(AclOperation operation) {
-        return request -> require(request.access().allowsOnCluster(operation), Errors.CLUSTER_AUTHORIZATION_FAILED);
+        return request -> {
+            if (!request.access().allowsOnCluster(operation)) {
+                throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception(
+                        request.apiKey().name + " needs " + operation + " on the cluster");
+            }
+        };
     }
 
     static <T extends AbstractRequest> Rule onGroup(AclOperation operation, Class<T> type, Function<T, String> id) {

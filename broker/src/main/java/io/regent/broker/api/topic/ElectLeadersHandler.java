@@ -23,6 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
@@ -43,10 +44,22 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
     public void handle(Request request) {
 
         ElectLeadersRequest body = request.body(ElectLeadersRequest.class);
+        if (!request.access().allowsOnCluster(AclOperation.ALTER)) {
+            ElectLeadersResponse denied = refused(
+                    partitions(body.data()).orElseGet(TreeSet::new),
+                    Errors.CLUSTER_AUTHORIZATION_FAILED,
+                    body.version());
+            if (body.version() > 0) {
+                denied.data().setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
+            }
+            request.reply(denied);
+            return;
+        }
         ControllerRequests.ElectLeaders election =
                 new ControllerRequests.ElectLeaders(type(body.data()), partitions(body.data()));
         if (!controller.isActive()) {
-            request.reply(notController(election.partitions().orElseGet(this::allPartitions), body.version()));
+            request.reply(refused(
+                    election.partitions().orElseGet(this::allPartitions), Errors.NOT_CONTROLLER, body.version()));
             return;
         }
         Responses.sendWhenDone(
@@ -73,12 +86,12 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
     }
 
     /** Each partition has the error, and the response as a whole has none: version 0 has no place for it. */
-    private static ElectLeadersResponse notController(Set<PartitionId> partitions, short version) {
+    private static ElectLeadersResponse refused(Set<PartitionId> partitions, Errors error, short version) {
         return response(
                 partitions,
                 id -> new PartitionResult()
                         .setPartitionId(id.partition())
-                        .setErrorCode(Errors.NOT_CONTROLLER.code())
+                        .setErrorCode(error.code())
                         .setErrorMessage(null),
                 version);
     }

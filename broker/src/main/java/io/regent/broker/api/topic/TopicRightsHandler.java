@@ -31,6 +31,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.CreatePartitionsRequest;
 import org.apache.kafka.common.requests.CreatePartitionsResponse;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
@@ -51,6 +52,16 @@ public record TopicRightsHandler(
         RequestHandler handler, LocalController controller, MetadataCache metadata, boolean deletionEnabled)
         implements RequestHandler {
     private static final Errors DENIED = Errors.TOPIC_AUTHORIZATION_FAILED;
+    private static final ApiError NOT_CREATABLE =
+            new ApiError(DENIED, "CreateTopics needs CREATE on the topic or on the cluster");
+    private static final ApiError NOT_ALTERABLE = new ApiError(DENIED, "CreatePartitions needs ALTER on the topic");
+
+    /** This and the next say nothing about the cluster, and Kafka returns them instead of a denial. */
+    private static final ApiError REPEATED =
+            new ApiError(Errors.INVALID_REQUEST, "The topic is named twice in the request");
+
+    private static final ApiError RESERVED =
+            new ApiError(Errors.INVALID_REQUEST, "The name is reserved for KRaft's log");
 
     @Override
     public void handle(Request request) {
@@ -88,12 +99,12 @@ public record TopicRightsHandler(
             Collection<CreatableTopicResult> results =
                     ((CreateTopicsResponse) response).data().topics();
             names.stream().filter(creatable.negate()).forEach(name -> {
-                Errors error = repeated.contains(name) || name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
-                        ? Errors.INVALID_REQUEST
-                        : DENIED;
+                ApiError error = name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
+                        ? RESERVED
+                        : repeated.contains(name) ? REPEATED : NOT_CREATABLE;
                 results.add(new CreatableTopicResult()
                         .setName(name)
-                        .setErrorCode(error.code())
+                        .setErrorCode(error.error().code())
                         .setErrorMessage(error.message()));
             });
             results.stream()
@@ -126,10 +137,10 @@ public record TopicRightsHandler(
                 .distinct()
                 .filter(alterable.negate())
                 .map(name -> {
-                    Errors error = repeated.contains(name) ? Errors.INVALID_REQUEST : DENIED;
+                    ApiError error = repeated.contains(name) ? REPEATED : NOT_ALTERABLE;
                     return new CreatePartitionsTopicResult()
                             .setName(name)
-                            .setErrorCode(error.code())
+                            .setErrorCode(error.error().code())
                             .setErrorMessage(error.message());
                 });
         return request.narrowedTo(new CreatePartitionsRequest.Builder(allowed).build(body.version()), response -> {

@@ -222,6 +222,7 @@ class RequestRightsTest {
                 needs(ABSENT.of(ApiKeys.ADD_PARTITIONS_TO_TXN, 3), onId(WRITE), onTopics(WRITE)),
                 needs(ABSENT.of(ApiKeys.ADD_OFFSETS_TO_TXN), onId(WRITE), onGroups(READ)),
                 needs(ABSENT.of(ApiKeys.TXN_OFFSET_COMMIT), onId(WRITE), onGroups(READ), onTopics(READ)),
+                needs(ABSENT.with("users", null).of(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS), onCluster(DESCRIBE)),
                 needs(ofBroker.of(ApiKeys.DESCRIBE_CONFIGS), onCluster(DESCRIBE_CONFIGS)),
                 needs(ofLoggers.of(ApiKeys.DESCRIBE_CONFIGS), onCluster(DESCRIBE_CONFIGS)),
                 needs(ofBroker.of(ApiKeys.ALTER_CONFIGS), onCluster(ALTER_CONFIGS)),

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.UserName;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.CredentialInfo;
@@ -48,13 +50,17 @@ public record ScramCredentialsHandler(ConfigStore store) {
     private static final int MAX_ITERATIONS = 16_384;
 
     public void register(ApiRouter.Builder router) {
-        router.register(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, Rule.onCluster(AclOperation.DESCRIBE), this::describe)
+        router.register(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, Rule.IN_HANDLER, this::describe)
                 .register(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, Rule.onCluster(AclOperation.ALTER), this::alter);
     }
 
     private void describe(Request request) {
-        List<UserName> requested =
-                request.body(DescribeUserScramCredentialsRequest.class).data().users();
+        DescribeUserScramCredentialsRequestData data =
+                request.body(DescribeUserScramCredentialsRequest.class).data();
+        // Null means all users, as does an empty list. Kafka's class cannot build an error response for null.
+        List<UserName> requested = Objects.requireNonNullElse(data.users(), List.of());
+        data.setUsers(requested);
+        Rule.onCluster(AclOperation.DESCRIBE).check(request);
         Responses.sendWhenDone(store.all(EntityType.USERS), request, all -> {
             Map<String, List<CredentialInfo>> found = new TreeMap<>();
             all.forEach((name, config) -> {
@@ -64,7 +70,7 @@ public record ScramCredentialsHandler(ConfigStore store) {
                 }
             });
             List<DescribeUserScramCredentialsResult> results = new ArrayList<>();
-            if (requested == null || requested.isEmpty()) {
+            if (requested.isEmpty()) {
                 found.forEach((user, infos) -> results.add(
                         new DescribeUserScramCredentialsResult().setUser(user).setCredentialInfos(infos)));
             } else {

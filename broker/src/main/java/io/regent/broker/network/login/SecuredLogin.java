@@ -161,11 +161,11 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         inputEnded |= event instanceof ChannelInputShutdownEvent;
-        ctx.fireUserEventTriggered(event);
         closeIfHandshakeAbandoned();
+        ctx.fireUserEventTriggered(event);
     }
 
-    /** The connection closes after a last flush, which the TLS handler would hold back until the end of its handshake. */
+    /** Such as by a probe of the port. It bypasses the TLS handler, which would send alerts. */
     private void closeIfHandshakeAbandoned() {
         if (inputEnded && state == State.TLS_HANDSHAKE && step == null) {
             context.close();

@@ -1,6 +1,7 @@
 package io.regent.cli.cluster;
 
 import io.regent.broker.RegentConfigs;
+import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.node.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,10 +74,14 @@ final class ClusterOverrides {
         };
     }
 
-    /** Whether the value names the generated file, in the place where the cluster's directory was before a move. */
+    /** Whether the value names the generated file, in the place where the cluster's directory was before a move or a copy. */
     private static boolean isInSecurityDirectory(String value, String generated) {
-        return value.endsWith(
-                "/" + ClusterFiles.SECURITY + "/" + Path.of(generated).getFileName());
+        if (!value.endsWith(
+                "/" + ClusterFiles.SECURITY + "/" + Path.of(generated).getFileName())) {
+            return false;
+        }
+        Path file = Path.of(value);
+        return Files.notExists(file) || LocalSecurity.existsIn(file.getParent());
     }
 
     /** A page at an unusual port keeps it while it is free. */

@@ -56,6 +56,11 @@ class SecuredClusterFilesTest {
 
         assertThat(ClusterOverrides.read(moved, STATE, STATE).of(1)).isEmpty();
 
+        Path own = Files.createFile(
+                Files.createDirectory(directory.resolve("security")).resolve("ca.pem"));
+        moved.writeProperties(STATE, Map.of("ssl.truststore.location", own.toString()));
+        assertThat(ClusterOverrides.read(moved, STATE, STATE).of(1)).containsOnlyKeys("ssl.truststore.location");
+
         moved.purge(STATE);
         assertThat(moved.directory()).doesNotExist();
     }

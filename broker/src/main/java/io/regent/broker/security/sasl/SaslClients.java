@@ -1,5 +1,6 @@
 package io.regent.broker.security.sasl;
 
+import com.google.common.net.InetAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import javax.security.auth.Subject;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.TransportLayer;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.security.authenticator.SaslClientAuthenticator;
 /** Makes the logins of a broker's connections to one listener of the others. It keeps their credentials fresh until closed. Any thread. */
 public final class SaslClients implements AutoCloseable {
     private final Builder builder;
+    private final boolean kerberos;
 
     /**
      * Logs in to JAAS, which may take a request to a KDC or an OAuth provider.
@@ -27,11 +30,19 @@ public final class SaslClients implements AutoCloseable {
         Map<String, Object> values = ListenerValues.of(config, listener);
         builder = new Builder(listener, mechanism, Map.of(mechanism, JaasEntries.load(listener, mechanism, values)));
         builder.logIn(values);
+        kerberos = SaslConfigs.GSSAPI_MECHANISM.equals(mechanism);
     }
 
-    /** @param host as the broker advertises it; Kerberos finds the broker's principal by it */
+    /**
+     * May block for a DNS query.
+     *
+     * @param host as the broker advertises it. Kerberos finds the broker's principal by it, or as in Kafka by its name if it is an IP
+     *     address
+     */
     public ClientExchange open(String host, int port) {
-        InetAddress address = MemorySocket.named(host, InetAddress.getLoopbackAddress());
+        InetAddress address = kerberos && InetAddresses.isInetAddress(host)
+                ? InetAddresses.forString(host)
+                : MemorySocket.named(host, InetAddress.getLoopbackAddress());
         MemorySocket socket = new MemorySocket(address, new InetSocketAddress(address, port), Optional.empty());
         return new ClientExchange(socket, builder.channel(host + ":" + port, socket));
     }

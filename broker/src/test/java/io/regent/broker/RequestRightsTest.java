@@ -161,11 +161,9 @@ class RequestRightsTest {
         assertThat(storedState()).isEqualTo(before);
     }
 
-    /** Some old versions have no field for the error, and get an empty response. */
+    /** Old versions of DescribeLogDirs have no field for the error, and get an empty response. */
     private static boolean isDeniedByOmission(ApiKeys key, int version) {
-        return LISTINGS.contains(key)
-                || (key == ApiKeys.DESCRIBE_LOG_DIRS && version < 3)
-                || (key == ApiKeys.OFFSET_FETCH && version == 1);
+        return LISTINGS.contains(key) || (key == ApiKeys.DESCRIBE_LOG_DIRS && version < 3);
     }
 
     @Test

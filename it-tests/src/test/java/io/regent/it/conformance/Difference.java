@@ -25,6 +25,11 @@ public record Difference(String where, String field, String kafka, String regent
         List<Difference> all = new ArrayList<>();
         for (int number = 0; number < script.steps().size(); number++) {
             Step step = script.steps().get(number);
+            if (kafka.get(number).isEmpty() || regent.get(number).isEmpty()) {
+                // Not sent by this user. If only one cluster has denied the user before, that is a difference of its
+                // own.
+                continue;
+            }
             all.addAll(between(
                     step.api().name + ": " + step.title(), step.toString(), kafka.get(number), regent.get(number)));
         }

@@ -122,24 +122,25 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
     private CompletableFuture<OffsetFetchResponseGroup> fetch(
             OffsetFetchRequestGroup group, OffsetFetchRequest body, Access access) {
         if (!access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
-            return CompletableFuture.completedFuture(new OffsetFetchResponseGroup()
+            OffsetFetchResponseGroup denied = new OffsetFetchResponseGroup()
                     .setGroupId(group.groupId())
-                    .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code()));
+                    .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code());
+            return CompletableFuture.completedFuture(withKnownErrors(group, denied, body.version()));
         }
         return groups.fetch(group, body.requireStable())
-                .thenApply(GroupOffsetsHandler::withoutEmptyTopics)
                 .thenApply(offsets -> visiblePart(offsets, group.topics() != null, access))
                 .thenApply(offsets -> withKnownErrors(group, offsets, body.version()));
     }
 
-    /** A topic that the sender may not describe gets an error if the request names it, and is left out otherwise. */
+    /** A topic that the sender may not describe gets an error if the request names it, and is left out otherwise, as are empty topics. */
     private static OffsetFetchResponseGroup visiblePart(
             OffsetFetchResponseGroup fetched, boolean named, Access access) {
         Predicate<String> visible = (named ? access : access.unaudited())
                 .allowsEach(
                         AclOperation.DESCRIBE, ResourceType.TOPIC, fetched.topics(), OffsetFetchResponseTopics::name);
         return fetched.setTopics(fetched.topics().stream()
-                .filter(topic -> named || visible.test(topic.name()))
+                .filter(topic ->
+                        visible.test(topic.name()) ? !topic.partitions().isEmpty() : named)
                 .map(topic -> visible.test(topic.name())
                         ? topic
                         : refused(
@@ -148,12 +149,6 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
                                         .map(OffsetFetchResponsePartitions::partitionIndex)
                                         .toList(),
                                 Errors.TOPIC_AUTHORIZATION_FAILED.code()))
-                .toList());
-    }
-
-    private static OffsetFetchResponseGroup withoutEmptyTopics(OffsetFetchResponseGroup group) {
-        return group.setTopics(group.topics().stream()
-                .filter(topic -> !topic.partitions().isEmpty())
                 .toList());
     }
 

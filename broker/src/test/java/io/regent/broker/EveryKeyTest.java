@@ -62,6 +62,8 @@ class EveryKeyTest {
                     .filter(key ->
                             key.matches("(regent\\.)?zookeeper\\.(ssl\\..*|sasl\\..*|set\\.acl|clientCnxnSocket)"))
                     .toList(),
+            "ProtectedEndpointTest",
+            List.of("regent.admin.ssl.enable", "regent.admin.users"),
             "PluginsTest",
             List.of("metric.reporters", "auto.include.jmx.reporter"),
             "QuotaPluginsTest",

@@ -76,7 +76,7 @@ class GeneratedReferenceTest {
                         key.name,
                         key.documentation,
                         key.type.name().toLowerCase(Locale.ROOT),
-                        defaultValue.isEmpty() ? "empty" : "`" + defaultValue + "`",
+                        defaultValue == null || defaultValue.isEmpty() ? "empty" : "`" + defaultValue + "`",
                         key.validator == null ? "any" : key.validator);
     }
 

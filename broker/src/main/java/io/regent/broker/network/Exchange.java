@@ -1,6 +1,5 @@
 package io.regent.broker.network;
 
-import org.apache.kafka.server.authorizer.Authorizer;
 import io.regent.broker.network.memory.RequestMemory;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -9,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

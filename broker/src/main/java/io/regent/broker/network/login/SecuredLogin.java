@@ -1,6 +1,7 @@
 package io.regent.broker.network.login;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -89,6 +90,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         state = State.TLS_HANDSHAKE;
         SslHandler tls = new SslHandler(engine, this::runTlsTask);
         tls.setHandshakeTimeoutMillis(0);
+        tls.setCumulator(SecuredLogin::joinOnHeap);
         tls.handshakeFuture().addListener(done -> {
             if (done.isSuccess()) {
                 handshakeCompleted(engine.getSession());
@@ -98,6 +100,24 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
             }
         });
         return tls;
+    }
+
+    /**
+     * Joins a read to the incomplete TLS record before it. The JDK decrypts in place, and copies a direct buffer in small pieces to
+     * do so. Netty's own cumulator would also let one buffer grow over all reads of a turn.
+     */
+    private static ByteBuf joinOnHeap(ByteBufAllocator allocator, ByteBuf incomplete, ByteBuf read) {
+        try {
+            if (incomplete.maxFastWritableBytes() >= read.readableBytes()) {
+                return incomplete.writeBytes(read);
+            }
+            ByteBuf joined = allocator.heapBuffer(incomplete.readableBytes() + read.readableBytes());
+            joined.writeBytes(incomplete).writeBytes(read);
+            incomplete.release();
+            return joined;
+        } finally {
+            read.release();
+        }
     }
 
     private void runTlsTask(Runnable task) {

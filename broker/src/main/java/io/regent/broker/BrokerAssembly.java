@@ -236,8 +236,7 @@ final class BrokerAssembly {
     private DynamicListeners followListeners(
             Member self, Configuration configuration, RequestServer server, Storage storage, Metrics sensors) {
         CertificateExpiry expiry = new CertificateExpiry(sensors, InstantSource.system());
-        long intervalMs = CertificateExpiry.WARNING_INTERVAL.toMillis();
-        var unused = storage.scheduler().schedule("certificate-expiry", expiry::warn, intervalMs, intervalMs);
+        expiry.start(storage.scheduler(), self.cluster().connection().settings().security()::certificates);
         DynamicListeners listeners =
                 new DynamicListeners(configuration.current(), server, self.outgoing(), self.registrar(), expiry);
         configuration.dynamic().addListener(listeners);

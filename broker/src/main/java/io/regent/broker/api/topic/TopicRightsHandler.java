@@ -53,7 +53,7 @@ public record TopicRightsHandler(
         implements RequestHandler {
     private static final Errors DENIED = Errors.TOPIC_AUTHORIZATION_FAILED;
     private static final ApiError NOT_CREATABLE =
-            new ApiError(DENIED, "CreateTopics needs CREATE on the topic or on the cluster");
+            new ApiError(DENIED, "Authorization failed. CreateTopics needs CREATE on the topic or on the cluster");
     private static final ApiError NOT_ALTERABLE = new ApiError(DENIED, "CreatePartitions needs ALTER on the topic");
 
     /** This and the next say nothing about the cluster, and Kafka returns them instead of a denial. */

@@ -9,39 +9,73 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Measurable;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.server.util.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Shows in a metric how many days each certificate in use is still valid, and warns in its last weeks. Thread-safe. */
 public final class CertificateExpiry {
-    /** How often {@link #warn} is to be called. */
-    public static final Duration WARNING_INTERVAL = Duration.ofDays(1);
+    private static final long WARNING_INTERVAL_MS = Duration.ofDays(1).toMillis();
+
+    /** ZooKeeper's client reads its key store for each connection, and does not tell when the file has changed. */
+    private static final long ZOOKEEPER_READ_INTERVAL_MS = Duration.ofHours(1).toMillis();
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
+    /** In place of a listener's name, which is always in upper case. */
+    private static final String ZOOKEEPER_CLIENT = "zookeeper";
+
     private static final double MS_PER_DAY = Duration.ofDays(1).toMillis();
 
     private final Metrics metrics;
     private final InstantSource clock;
     private final List<MetricName> shown = new ArrayList<>();
     private Map<ListenerStores, TlsContext> inUse = Map.of();
+    private List<X509Certificate> ofZooKeeperClient = List.of();
 
     public CertificateExpiry(Metrics metrics, InstantSource clock) {
         this.metrics = metrics;
         this.clock = clock;
     }
 
+    /**
+     * Begins the daily warnings. Called once, before {@link #watch}.
+     *
+     * @param zooKeeperClient reads the certificates with which this node logs in to ZooKeeper
+     */
+    public void start(Scheduler scheduler, Supplier<List<X509Certificate>> zooKeeperClient) {
+        Runnable read = () -> watchZooKeeperClient(zooKeeperClient.get());
+        read.run();
+        warn();
+        var unusedReads = scheduler.schedule(
+                "zookeeper-certificates", read, ZOOKEEPER_READ_INTERVAL_MS, ZOOKEEPER_READ_INTERVAL_MS);
+        var unusedWarnings =
+                scheduler.schedule("certificate-expiry", this::warn, WARNING_INTERVAL_MS, WARNING_INTERVAL_MS);
+    }
+
     /** Replaces the metrics by those of the certificates that these listeners use now. */
     public synchronized void watch(Map<ListenerStores, TlsContext> listeners) {
         inUse = Map.copyOf(listeners);
+        show();
+    }
+
+    private synchronized void watchZooKeeperClient(List<X509Certificate> certificates) {
+        ofZooKeeperClient = List.copyOf(certificates);
+        show();
+    }
+
+    private void show() {
         Map<MetricName, Instant> ends = new HashMap<>();
+        ofZooKeeperClient.forEach(each -> ends.put(
+                name(ZOOKEEPER_CLIENT, Store.KEYSTORE, each), each.getNotAfter().toInstant()));
         inUse.forEach((listener, context) -> {
             for (Store store : Store.values()) {
                 for (X509Certificate certificate : CertificateChecks.certificates(store, context.engines())) {
                     ends.put(
-                            name(listener, store, certificate),
+                            name(listener.name().value(), store, certificate),
                             certificate.getNotAfter().toInstant());
                 }
             }
@@ -56,19 +90,26 @@ public final class CertificateExpiry {
     }
 
     /** Logs each certificate in use that expires soon or is not valid. */
-    public synchronized void warn() {
+    private synchronized void warn() {
         inUse.forEach((listener, context) -> new CertificateChecks(listener, clock.instant())
                 .ofDates(context.engines())
                 .forEach(finding -> LOG.warn("{}", finding.message())));
+        Instant soon = clock.instant().plus(CertificateChecks.WARNING_PERIOD);
+        ofZooKeeperClient.stream()
+                .filter(each -> each.getNotAfter().toInstant().isBefore(soon))
+                .forEach(each -> LOG.warn(
+                        "zookeeper.ssl.keystore.location: the certificate of {} is valid only until {}; renew it",
+                        each.getSubjectX500Principal(),
+                        each.getNotAfter().toInstant()));
     }
 
-    private static MetricName name(ListenerStores listener, Store store, X509Certificate certificate) {
+    private static MetricName name(String listener, Store store, X509Certificate certificate) {
         return new MetricName(
                 "days-until-expiry",
                 "certificate-metrics",
                 "Days until a certificate expires; negative afterwards",
                 new TreeMap<>(Map.of(
-                        "listener", listener.name().value(),
+                        "listener", listener,
                         "store", store.label(),
                         "subject", certificate.getSubjectX500Principal().getName(),
                         "serial", certificate.getSerialNumber().toString(16))));

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.client;
 
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,12 @@ public final class ZkSecurity {
 
     public boolean hasTls() {
         return !tls.isEmpty();
+    }
+
+    /** This client's certificates as its key store has them now; none if it has no usable one. Reads the file. */
+    public List<X509Certificate> certificates() {
+        ZkStoreFile keys = ZkTls.store(ZkTls.KEY_STORE, tls);
+        return keys.isSet() ? keys.keyCertificates() : List.of();
     }
 
     /** Whether the client logs in with SASL. */

@@ -9,9 +9,11 @@ import java.security.KeyStore;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.zookeeper.common.KeyStoreFileType;
 import org.apache.zookeeper.common.SecretUtils;
@@ -93,6 +95,23 @@ public final class ZkStoreFile {
             }
         } catch (IOException | GeneralSecurityException e) {
             throw unreadable(e);
+        }
+    }
+
+    /** The certificates of a key store's keys, with their chains; none if the store cannot be loaded now. */
+    List<X509Certificate> keyCertificates() {
+        List<X509Certificate> found = new ArrayList<>();
+        try {
+            KeyStore store = X509Util.loadKeyStore(location, password, type);
+            for (String alias : Collections.list(store.aliases())) {
+                Stream.ofNullable(store.getCertificateChain(alias))
+                        .flatMap(Stream::of)
+                        .forEach(each -> found.add((X509Certificate) each));
+            }
+            return found;
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            // The next connection fails for the same reason, and reports it.
+            return List.of();
         }
     }
 

@@ -75,9 +75,13 @@ final class ZkTls {
             throw new ConfigException(
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET + "=" + socket + ": TLS needs " + NETTY_SOCKET);
         }
-        new ZkStoreFile(KEY_STORE, key -> properties.get(PROPERTIES.getOrDefault(key, key))).checkKeys(Instant.now());
-        new ZkStoreFile(TRUST_STORE, key -> properties.get(PROPERTIES.getOrDefault(key, key))).checkCertificates();
+        store(KEY_STORE, properties).checkKeys(Instant.now());
+        store(TRUST_STORE, properties).checkCertificates();
         return properties;
+    }
+
+    static ZkStoreFile store(String prefix, Map<String, String> properties) {
+        return new ZkStoreFile(prefix, key -> properties.get(PROPERTIES.getOrDefault(key, key)));
     }
 
     /** The list without white space, as ZooKeeper needs it. */

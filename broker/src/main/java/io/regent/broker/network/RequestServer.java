@@ -129,6 +129,7 @@ public final class RequestServer implements AutoCloseable {
                 security);
         added.bind(settings);
         bound.put(listener.name(), added);
+        measure(listener.name());
         LOG.debug(
                 "Listener {} is bound to {} ({})",
                 listener.name().value(),
@@ -269,7 +270,6 @@ public final class RequestServer implements AutoCloseable {
                     e.getMessage());
             return;
         }
-        measure(name);
         if (dispatchers != null) {
             accept(name);
         }

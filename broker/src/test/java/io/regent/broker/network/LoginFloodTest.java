@@ -120,9 +120,14 @@ class LoginFloodTest {
         }
     }
 
+    /** Skips what the server has sent before, such as its part of a handshake. */
     private static boolean isClosedByServer(SocketChannel socket) {
         try {
-            return socket.read(ByteBuffer.allocate(16_384)) < 0;
+            int read;
+            do {
+                read = socket.read(ByteBuffer.allocate(16_384));
+            } while (read > 0);
+            return read < 0;
         } catch (IOException reset) {
             return true;
         }

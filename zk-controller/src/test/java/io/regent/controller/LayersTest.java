@@ -30,6 +30,7 @@ class LayersTest {
                         "io.regent.controller.decision",
                         "io.regent.controller",
                         "io.regent.controller.threads",
+                        "io.regent.controller.fitness",
                         "io.regent.controller.port",
                         "io.regent.controller.loop",
                         "io.regent.controller.transport",

@@ -70,6 +70,14 @@ public record BrokerRegistration(
         return new BrokerRegistration(id, epoch, newEndpoints, rack, jmxPort, features, timestampMs, version, mark);
     }
 
+    /**
+     * Whether its inter-broker protocol is below 2.7, which introduced format 5. As a leader it then writes its ISRs to ZooKeeper
+     * itself.
+     */
+    public boolean hasProtocolBefore27() {
+        return version < 5;
+    }
+
     /** The same registration with this broker epoch. */
     public BrokerRegistration withEpoch(long newEpoch) {
         return new BrokerRegistration(id, newEpoch, endpoints, rack, jmxPort, features, timestampMs, version, mark);

@@ -42,10 +42,9 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         List<ControllerResponse.AlteredPartition> results = new ArrayList<>();
         for (PartitionChange change : request.partitions()) {
-            results.add(alter(builder, decider, now, request.brokerId(), change));
+            results.add(alter(builder, decider, now, request, change));
         }
-        boolean isAllUnreadable = !results.isEmpty()
-                && results.stream().allMatch(each -> each.outcome().error() == ErrorCode.UNKNOWN_SERVER_ERROR);
+        boolean isAllUnreadable = !results.isEmpty() && results.stream().allMatch(IsrChangeRequests::isUnreadable);
         if (isAllUnreadable) {
             return refusedWhole(builder, request, results.get(0).outcome());
         }
@@ -61,7 +60,16 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
             }
         }
         warnings.addTo(builder);
+        if (request.isVersion0()) {
+            // Kafka 2.7 to 3.0 repeat the request for a partition that the response lacks, but not for one with an
+            // error.
+            results.removeIf(IsrChangeRequests::isUnreadable);
+        }
         return builder.build(new ControllerResponse.PartitionsAltered(Outcome.OK, results));
+    }
+
+    private static boolean isUnreadable(ControllerResponse.AlteredPartition result) {
+        return result.outcome().error() == ErrorCode.UNKNOWN_SERVER_ERROR;
     }
 
     /**
@@ -114,8 +122,9 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
             DecisionBuilder builder,
             PartitionStateDecider decider,
             ClusterImage now,
-            int brokerId,
+            ControllerRequests.AlterPartition request,
             PartitionChange change) {
+        int brokerId = request.brokerId();
         Optional<TopicImage> topic = change.topic().isById()
                 ? now.topic(change.topic().id())
                 : now.topic(change.topic().name());
@@ -135,17 +144,16 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
                     change, Outcome.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, partition + " does not exist."));
         }
         Outcome outcome = checkEpochs(state, change);
-        if (outcome.isOk() && isThereAlready(state, brokerId, change)) {
+        if (!outcome.isOk()) {
+            return refused(change, outcome);
+        }
+        if (isThereAlready(state, brokerId, change)) {
             return new ControllerResponse.AlteredPartition(change.topic(), change.partition(), Outcome.OK, state);
         }
-        if (outcome.isOk()) {
-            outcome = checkChange(now, partition, state, brokerId, change);
-        }
+        outcome = checkChange(now, partition, state, brokerId, change);
         if (!outcome.isOk()) {
-            if (outcome.error() == ErrorCode.INVALID_UPDATE_VERSION && state.leader() == brokerId) {
-                renewLeaderEpoch(builder, partition, state);
-            }
-            return refused(change, outcome);
+            return refused(
+                    change, state.leader() == brokerId ? unblockLeader(builder, request, partition, outcome) : outcome);
         }
         builder.changeIsr(partition, change.isr(), change.recovery());
         decider.progress(partition);
@@ -154,13 +162,29 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
     }
 
     /**
-     * A leader with a stale partition epoch would have every later change of the ISR refused, too (KAFKA-2729). It learns the
-     * current state with a new leader epoch.
+     * Raises the leader epoch where the leader would not recover from the refusal by itself, and returns what to respond.
+     *
+     * <p>A leader with a stale partition epoch would have every later change of the ISR refused, too (KAFKA-2729). Kafka 2.7 to 3.0
+     * keep any refused change pending until the next leader epoch: the high watermark waits for the refused replica, and no other
+     * change is requested. They know no error for an ineligible replica.
      */
-    private static void renewLeaderEpoch(DecisionBuilder builder, PartitionId partition, PartitionState state) {
-        builder.elect(
-                partition,
-                new LeaderElection.Result(state.leader(), state.isr(), state.recovery(), Reason.LEADER_BEHIND));
+    private static Outcome unblockLeader(
+            DecisionBuilder builder,
+            ControllerRequests.AlterPartition request,
+            PartitionId partition,
+            Outcome refusal) {
+        if (refusal.error() == ErrorCode.INVALID_UPDATE_VERSION) {
+            renewLeaderEpoch(builder, partition, Reason.LEADER_BEHIND);
+        } else if (request.isVersion0()) {
+            renewLeaderEpoch(builder, partition, Reason.ISR_CHANGE_REFUSED);
+            return Outcome.refused(ErrorCode.FENCED_LEADER_EPOCH, refusal.message());
+        }
+        return refusal;
+    }
+
+    private static void renewLeaderEpoch(DecisionBuilder builder, PartitionId partition, Reason reason) {
+        PartitionState state = builder.state(partition);
+        builder.elect(partition, new LeaderElection.Result(state.leader(), state.isr(), state.recovery(), reason));
     }
 
     /**

@@ -12,6 +12,7 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * Elects the leader of a partition whose ISR has no live member that is known to be complete. It queries the live replicas, waits
@@ -139,7 +140,8 @@ final class LongestLogElection {
         boolean isOpen = entitled.isEmpty()
                 || mayBeUnclean
                 || entitled.stream().anyMatch(id -> end(comparison, id).isPresent());
-        int winner = longest(comparison, isOpen ? entitled.union(contenders) : entitled);
+        int winner = longest(
+                comparison, isOpen && !lacksEpochs(comparison, contenders) ? entitled.union(contenders) : entitled);
         Replicas outdated = outdatedMembers(comparison, winner, contenders);
         if (!outdated.isEmpty()) {
             builder.continueComparison(partition, queryAgain(comparison, outdated));
@@ -156,6 +158,19 @@ final class LongestLogElection {
         builder.elect(partition, result(winner));
         builder.edit()
                 .setClaims(partition, ClaimRules.afterLeaderResponded(builder.claims(partition), image::isSuspected));
+    }
+
+    /**
+     * Whether an entitled replica has records that another log could beat only by its offset, as brokers before Kafka 2.7 report no
+     * epochs. The higher offset may be that of a former leader, with records that were never committed.
+     */
+    private boolean lacksEpochs(LogComparison comparison, Replicas contenders) {
+        IntPredicate hasRecords = id -> end(comparison, id).orElse(UNKNOWN).offset() > 0;
+        return entitled.stream().anyMatch(hasRecords)
+                && contenders.stream()
+                        .filter(hasRecords)
+                        .anyMatch(id -> end(comparison, id).orElseThrow().epoch() < 0
+                                && image.broker(id).orElseThrow().hasProtocolBefore27());
     }
 
     /**

@@ -230,7 +230,29 @@ final class PartitionStateDecider {
             builder.elect(
                     partition,
                     new LeaderElection.Result(state.leader(), isr, state.recovery(), Reason.FOLLOWER_RESTARTED));
+        } else if (mayHaveAddedLost(partition, replicas, state)) {
+            builder.elect(
+                    partition,
+                    new LeaderElection.Result(state.leader(), isr, state.recovery(), Reason.ISR_UNCONFIRMED));
         }
+    }
+
+    /**
+     * Whether a follower that is lost in this step may be in the ISR in ZooKeeper, though not in the image. A leader that writes its ISR
+     * itself reports that up to a minute later. The write of the state then fails, and the next term decides on the true ISR.
+     */
+    private boolean mayHaveAddedLost(PartitionId partition, Replicas replicas, PartitionState state) {
+        return replicas.size() > state.isr().size()
+                && writesIsrItself(state.leader())
+                && replicas.without(state.isr()).stream()
+                        .anyMatch(id -> builder.edit().base().isReplicaOnline(id, partition)
+                                && !online(partition).test(id));
+    }
+
+    private boolean writesIsrItself(int brokerId) {
+        return image.broker(brokerId)
+                .filter(BrokerRegistration::hasProtocolBefore27)
+                .isPresent();
     }
 
     /**

@@ -31,6 +31,10 @@ import java.util.TreeMap;
 /** Builds the cluster that a scenario starts with from its lines. */
 final class GivenCluster {
 
+    /** The format of a registration with an inter-broker protocol below 2.7. */
+    static final int FORMAT_BEFORE_27 = 4;
+
+    private static final int FORMAT = 5;
     private static final int OLD_CONTROLLER_EPOCH = 6;
 
     private final List<BrokerRegistration> brokers = new ArrayList<>();
@@ -78,11 +82,12 @@ final class GivenCluster {
         }
     }
 
-    /** {@code broker 1 epoch=11 rack=a minIsr=2}; without {@code minIsr} its settings are not known. */
+    /** {@code broker 1 epoch=11 rack=a minIsr=2}; without {@code minIsr} its settings are not known. {@code writes-isr}: its protocol is below 2.7. */
     private void addBroker(Words words) {
         int id = Integer.parseInt(words.second());
         long epoch = words.number("epoch", 10 + id);
-        brokers.add(broker(id, epoch, words.has("rack") ? Optional.of(words.text("rack")) : Optional.empty()));
+        Optional<String> rack = words.has("rack") ? Optional.of(words.text("rack")) : Optional.empty();
+        brokers.add(broker(id, epoch, rack, words.contains("writes-isr") ? FORMAT_BEFORE_27 : FORMAT));
         handled.put(id, new KnownBrokers.Entry(epoch, words.number("minIsr", KnownBrokers.UNKNOWN_MIN_ISR)));
     }
 
@@ -217,6 +222,10 @@ final class GivenCluster {
     }
 
     static BrokerRegistration broker(int id, long epoch, Optional<String> rack) {
+        return broker(id, epoch, rack, FORMAT);
+    }
+
+    static BrokerRegistration broker(int id, long epoch, Optional<String> rack, int format) {
         return new BrokerRegistration(
                 id,
                 epoch,
@@ -225,6 +234,6 @@ final class GivenCluster {
                 -1,
                 Map.of(),
                 0,
-                5);
+                format);
     }
 }

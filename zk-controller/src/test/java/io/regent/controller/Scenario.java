@@ -416,12 +416,12 @@ final class Scenario {
     private Event alter(Words words) {
         List<PartitionChange> changes = words.rest().stream()
                 .skip(1)
-                .filter(word -> !Set.of("by-id", "recovering").contains(word))
+                .filter(word -> !Set.of("by-id", "recovering", "version-0").contains(word))
                 .map(Words::partition)
                 .map(partition -> change(words, partition))
                 .toList();
         return new ControllerRequests.AlterPartition(
-                Integer.parseInt(words.second()), words.number("epoch", -1), changes);
+                Integer.parseInt(words.second()), words.number("epoch", -1), changes, words.contains("version-0"));
     }
 
     private PartitionChange change(Words words, PartitionId partition) {
@@ -481,7 +481,7 @@ final class Scenario {
 
     /**
      * {@code 1:21} is a registration without a mark, unless the image has it with one. A Regent broker is {@code 1:21:unclean}, or
-     * {@code 1:21:11} after a clean stop in epoch 11.
+     * {@code 1:21:11} after a clean stop in epoch 11. One with a protocol below 2.7 is {@code 1:21:writes-isr}.
      */
     private BrokerRegistration registration(String word) {
         String[] parts = word.split(":", 3);
@@ -490,6 +490,9 @@ final class Scenario {
         BrokerRegistration broker = image.isLive(id, epoch)
                 ? image.broker(id).orElseThrow()
                 : GivenCluster.broker(id, epoch, image.broker(id).flatMap(BrokerRegistration::rack));
+        if (parts.length == 3 && parts[2].equals("writes-isr")) {
+            return GivenCluster.broker(id, epoch, broker.rack(), GivenCluster.FORMAT_BEFORE_27);
+        }
         return parts.length == 2
                 ? broker
                 : broker.withMark(new RegistrationMark(

@@ -18,6 +18,9 @@ public enum Reason {
     REASSIGNED("the reassignment is complete: dropped the removed replicas"),
     ISR_CHANGED("the leader changed the ISR"),
     LEADER_BEHIND("the leader had a stale partition epoch: bumped the leader epoch"),
+    ISR_CHANGE_REFUSED("refused the leader's change of the ISR: bumped the leader epoch so that the leader drops it"),
+    ISR_UNCONFIRMED(
+            "a follower is offline or restarted: bumped the leader epoch, as the leader may have added it to the ISR"),
     ISR_REPAIRED("removed brokers that are not replicas from the ISR");
 
     private final String text;

@@ -131,9 +131,15 @@ public final class ControllerRequests {
      *
      * @param brokerId the leader's id
      * @param brokerEpoch its broker epoch
+     * @param isVersion0 whether it is AlterIsr, as brokers send it with an inter-broker protocol from 2.7 to 3.1
      */
-    public record AlterPartition(int brokerId, long brokerEpoch, List<PartitionChange> partitions)
+    public record AlterPartition(int brokerId, long brokerEpoch, List<PartitionChange> partitions, boolean isVersion0)
             implements Event.Request {
+        /** A request of version 1 or later. */
+        public AlterPartition(int brokerId, long brokerEpoch, List<PartitionChange> partitions) {
+            this(brokerId, brokerEpoch, partitions, false);
+        }
+
         public AlterPartition {
             partitions = List.copyOf(partitions);
         }

@@ -16,6 +16,7 @@ import io.regent.metadata.PartitionSet;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.slf4j.Logger;
@@ -50,6 +51,9 @@ final class BrokerChannel {
      * leader hangs.
      */
     static final long MAX_UNSERVED_MS = 1_000;
+
+    /** How often a request is repeated that Kafka 2.4 or 2.5 failed to process; {@link #BACKOFF} spreads that over 1.5 seconds. */
+    static final int MAX_REPEATS = 5;
 
     private final Term term;
     private final int brokerId;
@@ -458,6 +462,10 @@ final class BrokerChannel {
             // address.
             return Optional.of("the broker at this address has a broker epoch newer than " + broker.epoch());
         }
+        if (error == Errors.UNKNOWN_SERVER_ERROR && failures < MAX_REPEATS && isBeforeKafka26()) {
+            // Up to 2.5.0, a broker that has just registered again responds so until it has learned its new epoch.
+            return Optional.of("it responds with " + error.name() + ", and may not know its broker epoch yet");
+        }
         if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
             String why = "it responds with " + error.name()
                     + ", since this node's principal lacks ClusterAction on the cluster";
@@ -465,6 +473,12 @@ final class BrokerChannel {
             return Optional.of(why);
         }
         return Optional.empty();
+    }
+
+    private boolean isBeforeKafka26() {
+        return connection
+                .version(ApiKeys.STOP_REPLICA, ControlRequestBuilder.FIRST_STOP_REPLICA_WITH_STATES)
+                .isEmpty();
     }
 
     private void responded(Outbox.Batch batch, BrokerResponse response) {

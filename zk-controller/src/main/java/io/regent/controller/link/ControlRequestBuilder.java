@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrLiveL
 import org.apache.kafka.common.message.StopReplicaRequestData;
 import org.apache.kafka.common.message.StopReplicaRequestData.StopReplicaPartitionState;
 import org.apache.kafka.common.message.StopReplicaRequestData.StopReplicaTopicState;
+import org.apache.kafka.common.message.StopReplicaRequestData.StopReplicaTopicV1;
 import org.apache.kafka.common.message.UpdateMetadataRequestData;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataEndpoint;
@@ -42,6 +43,9 @@ final class ControlRequestBuilder {
 
     private static final long NO_BROKER_EPOCH = -1;
 
+    /** From this version on, each partition has its leader epoch and its own delete flag (KIP-570). */
+    static final short FIRST_STOP_REPLICA_WITH_STATES = 3;
+
     private final Term term;
     private final LinkSettings settings;
 
@@ -58,7 +62,7 @@ final class ControlRequestBuilder {
     /**
      * A LeaderAndIsr request.
      *
-     * @param version one of those from 5 on
+     * @param version one of those from 4 on
      */
     Body leaderAndIsr(Outbox.Batch.LeaderAndIsr batch, long brokerEpoch, short version) {
         TopicSerializer topics = new TopicSerializer(new LeaderAndIsrFormat(version), batch.topics());
@@ -92,13 +96,13 @@ final class ControlRequestBuilder {
     /**
      * The part of an UpdateMetadata request that is the same for all brokers. It follows {@link #metadataHead}.
      *
-     * @param version one of those from 7 on
+     * @param version one of those from 6 on
      */
     ByteBuffer metadataTail(Outbox.Batch.UpdateMetadata batch, short version) {
         return TopicsBody.tail(
                 metadataOf(NO_BROKER_EPOCH),
                 metadataOf(NO_BROKER_EPOCH).setLiveBrokers(liveBrokers(batch.image())),
-                new TopicSerializer(new UpdateMetadataFormat(), batch.topics()),
+                new TopicSerializer(new UpdateMetadataFormat(version), batch.topics()),
                 version);
     }
 
@@ -144,7 +148,36 @@ final class ControlRequestBuilder {
                 .setSecurityProtocol(SecurityProtocol.forName(endpoint.securityProtocol()).id);
     }
 
-    StopReplicaRequestData stopReplicas(Outbox.Batch.StopReplicas batch, long brokerEpoch) {
+    /**
+     * A StopReplica request.
+     *
+     * @param version one of those from 2 on. Before {@link #FIRST_STOP_REPLICA_WITH_STATES}, all replicas must have the same delete flag
+     */
+    Body stopReplicas(Outbox.Batch.StopReplicas batch, long brokerEpoch, short version) {
+        StopReplicaRequestData request = new StopReplicaRequestData()
+                .setControllerId(term.controllerId())
+                .setControllerEpoch(term.epoch())
+                .setBrokerEpoch(brokerEpoch);
+        if (version >= FIRST_STOP_REPLICA_WITH_STATES) {
+            request.setTopicStates(stopStates(batch));
+        } else {
+            request.setDeletePartitions(batch.stops().stream().allMatch(StopReplica::delete))
+                    .setTopics(stopNumbers(batch));
+        }
+        return Body.of(request, version);
+    }
+
+    private static List<StopReplicaTopicV1> stopNumbers(Outbox.Batch.StopReplicas batch) {
+        Map<String, StopReplicaTopicV1> topics = new TreeMap<>();
+        for (StopReplica stop : batch.stops()) {
+            topics.computeIfAbsent(stop.partition().topic(), name -> new StopReplicaTopicV1().setName(name))
+                    .partitionIndexes()
+                    .add(stop.partition().partition());
+        }
+        return new ArrayList<>(topics.values());
+    }
+
+    private static List<StopReplicaTopicState> stopStates(Outbox.Batch.StopReplicas batch) {
         Map<String, StopReplicaTopicState> topics = new TreeMap<>();
         for (StopReplica stop : batch.stops()) {
             topics.computeIfAbsent(
@@ -158,10 +191,6 @@ final class ControlRequestBuilder {
                             .setLeaderEpoch(stop.leaderEpoch())
                             .setDeletePartition(stop.delete()));
         }
-        return new StopReplicaRequestData()
-                .setControllerId(term.controllerId())
-                .setControllerEpoch(term.epoch())
-                .setBrokerEpoch(brokerEpoch)
-                .setTopicStates(new ArrayList<>(topics.values()));
+        return new ArrayList<>(topics.values());
     }
 }

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.LeaderAndIsrResponseData.LeaderAndIsrPartitionError;
 import org.apache.kafka.common.message.StopReplicaResponseData.StopReplicaPartitionError;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.LeaderAndIsrResponse;
 import org.apache.kafka.common.requests.StopReplicaResponse;
 import org.apache.kafka.common.requests.UpdateMetadataResponse;
 import org.slf4j.Logger;
@@ -41,6 +43,7 @@ final class ControlResponseHandler {
     void take(Outbox.Batch sent, BrokerResponse response) {
         switch (response) {
             case BrokerResponse.LeaderAndIsr accepted -> leaderAndIsr((Outbox.Batch.LeaderAndIsr) sent, accepted);
+            case BrokerResponse.Whole(LeaderAndIsrResponse byName) -> leaderAndIsrByName(byName);
             case BrokerResponse.Whole(StopReplicaResponse stopped) ->
                 stopReplica((Outbox.Batch.StopReplicas) sent, stopped);
             case BrokerResponse.Whole(UpdateMetadataResponse updated) -> isAccepted("UpdateMetadata", updated.error());
@@ -81,6 +84,30 @@ final class ControlResponseHandler {
                 for (BrokerResponse.LeaderAndIsr.Refusal refusal : topic.refusals()) {
                     refused(name, refusal, failed, refused);
                 }
+            }
+        }
+        publish(new Event.LeaderAndIsrResponseReceived(
+                broker.id(), broker.epoch(), accepted.build(), failed.build(), refused.build()));
+    }
+
+    /** Version 4, which has the topics' names. */
+    private void leaderAndIsrByName(LeaderAndIsrResponse response) {
+        if (!isAccepted("LeaderAndIsr", response.error())) {
+            return;
+        }
+        PartitionSet.Builder accepted = PartitionSet.builder();
+        PartitionSet.Builder failed = PartitionSet.builder();
+        PartitionSet.Builder refused = PartitionSet.builder();
+        for (LeaderAndIsrPartitionError each : response.data().partitionErrors()) {
+            Errors error = Errors.forCode(each.errorCode());
+            if (error == Errors.NONE) {
+                accepted.add(each.topicName(), each.partitionIndex());
+            } else {
+                refused(
+                        each.topicName(),
+                        new BrokerResponse.LeaderAndIsr.Refusal(each.partitionIndex(), error),
+                        failed,
+                        refused);
             }
         }
         publish(new Event.LeaderAndIsrResponseReceived(

@@ -6,8 +6,10 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.TopicImage;
 import java.nio.ByteBuffer;
 
-/** LeaderAndIsr, from version 5 on. */
+/** LeaderAndIsr, from version 4 on. */
 final class LeaderAndIsrFormat extends PartitionStateFormat {
+
+    private static final short FIRST_WITH_TOPIC_IDS = 5;
 
     /** The first version with the field for unclean leader elections (KIP-704). */
     private static final short FIRST_WITH_RECOVERY = 6;
@@ -15,6 +17,7 @@ final class LeaderAndIsrFormat extends PartitionStateFormat {
     private final boolean namesRecovery;
 
     LeaderAndIsrFormat(short version) {
+        super(version >= FIRST_WITH_TOPIC_IDS);
         this.namesRecovery = version >= FIRST_WITH_RECOVERY;
     }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Queues what is to be sent to one registration of a broker, and decides the order of the requests, by the rules in
@@ -75,6 +76,17 @@ final class Outbox {
             @Override
             public List<Batch> halves() {
                 return parted(stops, half -> new StopReplicas(image, half));
+            }
+
+            /** One batch of the replicas that are only stopped and one of those that are deleted, if there are any. */
+            List<StopReplicas> byDeleteFlag() {
+                return Stream.of(false, true)
+                        .map(delete -> stops.stream()
+                                .filter(stop -> stop.delete() == delete)
+                                .toList())
+                        .filter(some -> !some.isEmpty())
+                        .map(some -> new StopReplicas(image, some))
+                        .toList();
             }
         }
 

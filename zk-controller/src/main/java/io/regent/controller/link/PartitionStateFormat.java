@@ -19,6 +19,17 @@ abstract class PartitionStateFormat {
     private static final byte NO_TAGS = 0;
     private static final int TAGS_BYTES = 1;
 
+    private final boolean hasTopicIds;
+
+    PartitionStateFormat(boolean hasTopicIds) {
+        this.hasTopicIds = hasTopicIds;
+    }
+
+    /** Whether a topic's id follows its name (KIP-516). */
+    final boolean hasTopicIds() {
+        return hasTopicIds;
+    }
+
     /** The next partitions are of this topic of this image. */
     abstract void begin(ClusterImage image, TopicImage topic);
 

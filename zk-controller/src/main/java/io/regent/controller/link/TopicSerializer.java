@@ -63,7 +63,7 @@ final class TopicSerializer {
             counts[size] = count;
             bytes[size] = ByteUtils.sizeOfUnsignedVarint(name.length + 1)
                     + name.length
-                    + ID_BYTES
+                    + (format.hasTopicIds() ? ID_BYTES : 0)
                     + ByteUtils.sizeOfUnsignedVarint(count + 1)
                     + stateBytes
                     + TAGS_BYTES;
@@ -95,9 +95,12 @@ final class TopicSerializer {
     /** Writes a topic, by its position among those that are written. */
     void write(int topic, ByteBuffer to) {
         TopicStates partitions = topics[topic];
-        TopicId id = id(partitions);
         ByteUtils.writeUnsignedVarint(names[topic].length + 1, to);
-        to.put(names[topic]).putLong(id.mostSignificantBits()).putLong(id.leastSignificantBits());
+        to.put(names[topic]);
+        if (format.hasTopicIds()) {
+            TopicId id = id(partitions);
+            to.putLong(id.mostSignificantBits()).putLong(id.leastSignificantBits());
+        }
         ByteUtils.writeUnsignedVarint(counts[topic] + 1, to);
         States states = new States(partitions);
         while (states.next()) {

@@ -31,7 +31,7 @@ final class UpdateMetadataCache {
     /**
      * The request to one broker.
      *
-     * @param version one of those from 7 on
+     * @param version one of those from 6 on
      */
     Body of(Outbox.Batch.UpdateMetadata batch, short version, long brokerEpoch) {
         ByteBuffer head = requests.metadataHead(brokerEpoch, version);

@@ -9,14 +9,20 @@ import io.regent.metadata.TopicImage;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
 
-/** UpdateMetadata, from version 7 on. */
+/** UpdateMetadata, from version 6 on. */
 final class UpdateMetadataFormat extends PartitionStateFormat {
+
+    private static final short FIRST_WITH_TOPIC_IDS = 7;
 
     /** The offline replicas of each distinct replica list, of which there are few. Valid while no log directory has failed. */
     private final IdentityHashMap<Replicas, Replicas> dead = new IdentityHashMap<>();
 
     private ClusterImage image = ClusterImage.EMPTY;
     private boolean isBeingDeleted;
+
+    UpdateMetadataFormat(short version) {
+        super(version >= FIRST_WITH_TOPIC_IDS);
+    }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // Compare by identity; deep comparison is expensive and rarely helps.

@@ -9,6 +9,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.CorrelationIdMismatchException;
+import org.apache.kafka.common.requests.LeaderAndIsrResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.requests.StopReplicaResponse;
@@ -93,6 +94,7 @@ public sealed interface BrokerResponse {
     default Errors controlError() {
         return switch (this) {
             case LeaderAndIsr response -> response.error();
+            case Whole(LeaderAndIsrResponse response) -> response.error();
             case Whole(UpdateMetadataResponse response) -> response.error();
             case Whole(StopReplicaResponse response) -> response.error();
             case Whole other -> Errors.NONE;

@@ -43,6 +43,8 @@ final class NettyConnection implements BrokerConnection {
     /** The first version in which a request can forbid the creation of topics. */
     private static final short METADATA_LOWEST = 4;
 
+    private static final short API_VERSIONS_OF_KAFKA_39 = 4;
+
     /** Far below any usual {@code connections.max.idle.ms} or {@code connections.max.reauth.ms}. */
     private static final long KEEP_ALIVE_MS = 10_000;
 
@@ -204,9 +206,14 @@ final class NettyConnection implements BrokerConnection {
         return highest < Math.max(lowest, theirs.minVersion()) ? Optional.empty() : Optional.of(highest);
     }
 
-    /** Among brokers in ZooKeeper mode, only Apache Kafka's report an epoch of finalized features, from {@code /feature}. */
+    /**
+     * Among brokers in ZooKeeper mode, only Apache Kafka's report an epoch of finalized features. Those before 3.9 respond in an older
+     * version, without it, and with an inter-broker protocol below 2.7 there is none; but 3.9 lists Envelope, which Regent does not.
+     */
     private boolean isApacheKafka() {
-        return versions.data().finalizedFeaturesEpoch() != ApiVersionsResponse.UNKNOWN_FINALIZED_FEATURES_EPOCH;
+        return versions.data().finalizedFeaturesEpoch() != ApiVersionsResponse.UNKNOWN_FINALIZED_FEATURES_EPOCH
+                || version(ApiKeys.API_VERSIONS, API_VERSIONS_OF_KAFKA_39).isEmpty()
+                || versions.apiVersion(ApiKeys.ENVELOPE.id) != null;
     }
 
     @Override

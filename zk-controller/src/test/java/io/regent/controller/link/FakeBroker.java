@@ -64,6 +64,12 @@ public final class FakeBroker implements AutoCloseable {
     volatile Integer id;
 
     volatile short highestLeaderAndIsr = ApiKeys.LEADER_AND_ISR.latestVersion();
+    volatile short highestUpdateMetadata = ApiKeys.UPDATE_METADATA.latestVersion();
+    volatile short highestStopReplica = ApiKeys.STOP_REPLICA.latestVersion();
+
+    /** Whether it has an inter-broker protocol below 2.7, and so no features. */
+    volatile boolean hasOldProtocol;
+
     volatile short highestApiVersions = ApiKeys.API_VERSIONS.latestVersion();
 
     /** The response to a {@link FakeSecurity} login. */
@@ -178,10 +184,13 @@ public final class FakeBroker implements AutoCloseable {
                     .add(new ApiVersion()
                             .setApiKey(key.id)
                             .setMinVersion(key.oldestVersion())
-                            .setMaxVersion(key == ApiKeys.LEADER_AND_ISR ? highestLeaderAndIsr : key.latestVersion()));
+                            .setMaxVersion(highest(key)));
         }
         if (knowsBrokers != null) {
-            data.setFinalizedFeaturesEpoch(0);
+            if (highestApiVersions == ApiKeys.API_VERSIONS.latestVersion()) {
+                data.setFinalizedFeaturesEpoch(hasOldProtocol ? -1 : 0);
+                data.apiKeys().add(ApiVersionsResponse.toApiVersion(ApiKeys.ENVELOPE));
+            }
             data.apiKeys()
                     .add(new ApiVersion()
                             .setApiKey(ApiKeys.METADATA.id)
@@ -194,6 +203,24 @@ public final class FakeBroker implements AutoCloseable {
             data.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
         }
         return new ApiVersionsResponse(data);
+    }
+
+    private short highest(ApiKeys key) {
+        return switch (key) {
+            case API_VERSIONS -> highestApiVersions;
+            case LEADER_AND_ISR -> highestLeaderAndIsr;
+            case UPDATE_METADATA -> highestUpdateMetadata;
+            case STOP_REPLICA -> highestStopReplica;
+            default -> key.latestVersion();
+        };
+    }
+
+    /** From here on it has the versions of Kafka 2.4. */
+    void becomeKafka24() {
+        highestApiVersions = 3;
+        highestLeaderAndIsr = 4;
+        highestUpdateMetadata = 6;
+        highestStopReplica = 2;
     }
 
     private MetadataResponse metadata() {
@@ -237,16 +264,21 @@ public final class FakeBroker implements AutoCloseable {
         LeaderAndIsrResponseData data = new LeaderAndIsrResponseData();
         Map<String, Uuid> ids = asked.topicIds();
         asked.partitionStates().forEach(state -> {
+            LeaderAndIsrPartitionError result = new LeaderAndIsrPartitionError()
+                    .setTopicName(state.topicName())
+                    .setPartitionIndex(state.partitionIndex())
+                    .setErrorCode(error.code());
+            if (asked.version() < 5) {
+                data.partitionErrors().add(result);
+                return;
+            }
             Uuid id = ids.get(state.topicName());
             LeaderAndIsrTopicError topic = data.topics().find(id);
             if (topic == null) {
                 topic = new LeaderAndIsrTopicError().setTopicId(id);
                 data.topics().add(topic);
             }
-            topic.partitionErrors()
-                    .add(new LeaderAndIsrPartitionError()
-                            .setPartitionIndex(state.partitionIndex())
-                            .setErrorCode(error.code()));
+            topic.partitionErrors().add(result);
         });
         return new LeaderAndIsrResponse(data, asked.version());
     }

@@ -59,7 +59,7 @@ class TopicsBodyTest {
     private final ControlRequestBuilder requests =
             new ControlRequestBuilder(TERM, new LinkSettings(7, "PLAINTEXT", 30_000, 1_000_000, Optional.empty()));
 
-    /** Topics with reassignments, recovering leaders, missing leaders, states and partitions, and lists of many ids. */
+    /** Topics with reassignments, recovering leaders, missing leaders, states and partitions, topics without ids, and lists of many ids. */
     private static ClusterImage anyCluster(long seed) {
         Random random = new Random(seed);
         List<TopicImage> topics = new ArrayList<>();
@@ -86,7 +86,8 @@ class TopicsBodyTest {
                                 random.nextInt(9),
                                 random.nextInt());
             }
-            topics.add(TopicImage.of("täglich-" + number, new TopicId(7, number), Map.of(), 0, assignments, states));
+            TopicId id = random.nextInt(4) == 0 ? TopicId.NONE : new TopicId(7, number);
+            topics.add(TopicImage.of("täglich-" + number, id, Map.of(), 0, assignments, states));
         }
         ClusterImage image = ClusterImage.of(LIVE, topics, Set.of());
         if (random.nextBoolean()) {
@@ -235,7 +236,7 @@ class TopicsBodyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(shorts = {5, 6, 7})
+    @ValueSource(shorts = {4, 5, 6, 7})
     void leaderAndIsrHasTheBytesThatKafkaWrites(short version) {
         for (long seed = 0; seed < 30; seed++) {
             ClusterImage image = anyCluster(seed);
@@ -246,7 +247,7 @@ class TopicsBodyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(shorts = {7, 8})
+    @ValueSource(shorts = {6, 7, 8})
     void updateMetadataHasTheBytesThatKafkaWrites(short version) {
         for (long seed = 0; seed < 30; seed++) {
             ClusterImage image = anyCluster(seed);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +23,10 @@ import org.apache.kafka.common.requests.AbstractRequest;
 final class SimLink implements BrokerConnection {
 
     private static final long TIMEOUT_MS = 5_000;
+
+    /** The simulated brokers need topic ids, as Regent's do. */
+    private static final Map<ApiKeys, Short> KAFKA_30 = Map.of(
+            ApiKeys.LEADER_AND_ISR, (short) 5, ApiKeys.UPDATE_METADATA, (short) 7, ApiKeys.STOP_REPLICA, (short) 3);
 
     private final SimNetwork network;
     private final SimNode from;
@@ -62,7 +67,8 @@ final class SimLink implements BrokerConnection {
 
     @Override
     public Optional<Short> version(ApiKeys key, short lowest) {
-        return Optional.of(to.usesOldestVersions() ? lowest : key.latestVersion());
+        short highest = to.usesOldestVersions() ? KAFKA_30.getOrDefault(key, lowest) : key.latestVersion();
+        return Optional.of(highest).filter(version -> version >= lowest);
     }
 
     @Override

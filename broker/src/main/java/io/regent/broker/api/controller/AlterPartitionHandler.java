@@ -33,7 +33,10 @@ public record AlterPartitionHandler(LocalController controller) implements Reque
         controller.requireActive();
         AlterPartitionRequest body = request.body(AlterPartitionRequest.class);
         ControllerRequests.AlterPartition alteration = new ControllerRequests.AlterPartition(
-                body.data().brokerId(), body.data().brokerEpoch(), changes(body.data(), body.version()));
+                body.data().brokerId(),
+                body.data().brokerEpoch(),
+                changes(body.data(), body.version()),
+                body.version() == 0);
         Responses.sendWhenDone(
                 controller.request(alteration, ControllerResponse.PartitionsAltered.class),
                 request,

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -43,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * ends. Changes of topics' znodes are read and reported, since old tools create and expand topics by writing them. During a
  * burst of writes, by this node or another, the cache pauses its watches: handling an event for each write would cost more than
  * the writes. When the watches resume, everything is marked.
+ *
+ * <p>On a server without recursive watches a standby reads nothing. The winner of an election reads everything, and from then on
+ * follows topics and their configurations by one-shot watches.
  */
 public final class TopicCache {
 
@@ -114,7 +118,7 @@ public final class TopicCache {
         this.session = session;
         this.listener = listener;
         this.cached = new CachedTopics(badZnodes, dirty, newId);
-        this.watches = new TopicWatches(session, this::changed, this::watchAndMarkAll);
+        this.watches = new TopicWatches(session, this::changed, this::watchAndMarkAll, this::readWithOneShotWatches);
         this.metrics = new TopicCacheMetrics(session.thread());
         this.bursts = new BurstDetector(session.settings().maxWatchedWrites());
     }
@@ -136,12 +140,13 @@ public final class TopicCache {
         }
     }
 
-    /** The only states that are read while active: they may have been repaired during the disconnect. */
+    /** The only states that are read while active: they may have been repaired while they were not watched. */
     private void readUnreadableStates() {
         for (List<PartitionId> batch : Lists.partition(cached.unreadableStates(), STATE_BATCH)) {
             List<String> paths = batch.stream().map(PartitionStateZnode::path).toList();
             readAll(
                     paths,
+                    watches::read,
                     read -> {
                         cached.statesRead(batch, read);
                         reportRepaired(paths);
@@ -198,6 +203,9 @@ public final class TopicCache {
     public void activate() {
         phase = Phase.ACTIVE;
         alwaysReported.clear();
+        if (watches.areUnsupported()) {
+            readUnreadableStates();
+        }
     }
 
     /**
@@ -291,6 +299,14 @@ public final class TopicCache {
         sendReads();
     }
 
+    private void readWithOneShotWatches() {
+        dirty.markAll(cached.image());
+        if (phase == Phase.ACTIVE) {
+            readUnreadableStates();
+        }
+        sendReads();
+    }
+
     private void changed(String path) {
         if (phase == Phase.ACTIVE && cached.isUnreadable(path) && !ChangedPath.isConfig(path)) {
             listener.unreadableZnodeChanged(path);
@@ -335,7 +351,7 @@ public final class TopicCache {
         }
         if (phase == Phase.TAKING_OVER) {
             while (inFlight < session.settings().maxInFlight() && send()) {}
-        } else if (inFlight == 0 && !pausing && !watches.areUnsupported() && !areReadsWasted()) {
+        } else if (inFlight == 0 && !pausing && !areReadsWasted()) {
             send();
         }
         metrics.update(dirty, cached.image(), isNothingDue());
@@ -344,9 +360,9 @@ public final class TopicCache {
         }
     }
 
-    /** Whether reads would be wasted: a standby reads everything again when its watches resume. */
+    /** Whether reads would be wasted: a standby reads everything again when its watches resume, or when it wins without any. */
     private boolean areReadsWasted() {
-        return watchesPaused && phase == Phase.FOLLOWING;
+        return (watchesPaused || watches.areUnsupported()) && phase == Phase.FOLLOWING;
     }
 
     /** Sends one read; false if there is nothing to read. */
@@ -366,7 +382,8 @@ public final class TopicCache {
         // A read that was sent before a topic was created says nothing about it.
         Map<String, TopicId> expected =
                 names.stream().filter(created::containsKey).collect(Collectors.toMap(name -> name, created::get));
-        return readAll(paths, read -> topicsRead(names, read, expected), () -> names.forEach(dirty::markTopic));
+        return readAll(
+                paths, watches::read, read -> topicsRead(names, read, expected), () -> names.forEach(dirty::markTopic));
     }
 
     private void topicsRead(List<String> names, List<Optional<Znode>> read, Map<String, TopicId> expected) {
@@ -375,6 +392,7 @@ public final class TopicCache {
                 .filter(cached::isUnreadable)
                 .toList();
         reportTopics(cached.topicsRead(names, read, alwaysReported));
+        watchMissingConfigs(names, read.subList(names.size(), read.size()));
         names.forEach(alwaysReported::remove);
         expected.forEach(created::remove);
         reportTopics(cached.goneOrReplaced(expected));
@@ -392,24 +410,42 @@ public final class TopicCache {
         List<String> names = dirty.takeConfigs(2 * TOPIC_BATCH);
         return readAll(
                 names.stream().map(ConfigZnode::topicPath).toList(),
-                read -> cached.configsRead(names, read),
+                watches::read,
+                read -> {
+                    cached.configsRead(names, read);
+                    watchMissingConfigs(names, read);
+                },
                 () -> names.forEach(dirty::markConfig));
+    }
+
+    /** A tool may create a topic without a configuration, and add one later. */
+    private void watchMissingConfigs(List<String> names, List<Optional<Znode>> configs) {
+        for (int i = 0; i < names.size(); i++) {
+            if (configs.get(i).isEmpty() && cached.image().topic(names.get(i)).isPresent()) {
+                watches.watchMissing(ConfigZnode.topicPath(names.get(i)));
+            }
+        }
     }
 
     private boolean sendStates() {
         List<PartitionId> partitions = dirty.takeStates(STATE_BATCH);
         return readAll(
                 partitions.stream().map(PartitionStateZnode::path).toList(),
+                handle::readAll,
                 read -> cached.statesRead(partitions, read),
                 () -> partitions.forEach(partition -> dirty.markState(partition.topic(), partition.partition())));
     }
 
-    private boolean readAll(List<String> paths, Consumer<List<Optional<Znode>>> onRead, Runnable again) {
+    private boolean readAll(
+            List<String> paths,
+            Function<List<String>, CompletableFuture<List<Optional<Znode>>>> reader,
+            Consumer<List<Optional<Znode>>> onRead,
+            Runnable again) {
         if (paths.isEmpty()) {
             return false;
         }
         metrics.addReads(paths.size());
-        read(handle.readAll(paths), onRead, again);
+        read(reader.apply(paths), onRead, again);
         return true;
     }
 

@@ -4,8 +4,11 @@ import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
+import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.TopicZnode;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.zookeeper.AddWatchMode;
@@ -17,7 +20,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sets the watches on all topics and their configurations in each session, and knows whether they are complete. Session's thread
- * only. It does not read: its owner reads the changes.
+ * only. Its owner reads the changes.
+ *
+ * <p>Where the server has no recursive watches, it watches the list of topics, and each znode that is read by {@link #read}. These
+ * watches are never complete, as they leave out partitions' states.
  */
 final class TopicWatches {
 
@@ -26,6 +32,7 @@ final class TopicWatches {
     private final ZkSession session;
     private final Consumer<String> onChange;
     private final Runnable onRetry;
+    private final Runnable onUnsupported;
 
     /** The current session; null between two. */
     private ZkHandle handle;
@@ -37,11 +44,13 @@ final class TopicWatches {
     /**
      * @param onChange gets the path of each changed znode, on the session's thread
      * @param onRetry is run when watches that ZooKeeper refused should be set again
+     * @param onUnsupported is run when the server turns out to have no recursive watches: what was read so far is not watched
      */
-    TopicWatches(ZkSession session, Consumer<String> onChange, Runnable onRetry) {
+    TopicWatches(ZkSession session, Consumer<String> onChange, Runnable onRetry, Runnable onUnsupported) {
         this.session = session;
         this.onChange = onChange;
         this.onRetry = onRetry;
+        this.onUnsupported = onUnsupported;
     }
 
     /** A session has begun. It has no watches yet. */
@@ -49,11 +58,7 @@ final class TopicWatches {
         handle = newHandle;
         watcher = event -> {
             if (event.getType() != EventType.None && event.getType() != EventType.PersistentWatchRemoved) {
-                session.thread().execute(() -> {
-                    if (newHandle == handle) {
-                        onChange.accept(event.getPath());
-                    }
-                });
+                session.thread().execute(() -> report(newHandle, event.getPath()));
             }
         };
     }
@@ -85,6 +90,37 @@ final class TopicWatches {
                 failure -> refused(watchedHandle, failure));
     }
 
+    /** Reads znodes, so that the next change of each that exists is reported. */
+    CompletableFuture<List<Optional<Znode>>> read(List<String> paths) {
+        return unsupported ? handle.readAndWatch(paths, watcher) : handle.readAll(paths);
+    }
+
+    /** Makes sure that the creation of a znode is reported, which {@link #read} has found missing. */
+    void watchMissing(String path) {
+        if (!unsupported) {
+            return;
+        }
+        ZkHandle watchedHandle = handle;
+        Calls.then(
+                handle.watch(path, AddWatchMode.PERSISTENT, watcher).thenCompose(watched -> watchedHandle.read(path)),
+                found -> found.ifPresent(created -> report(watchedHandle, path)),
+                failure -> refused(watchedHandle, failure));
+    }
+
+    private void watchNames() {
+        ZkHandle watchedHandle = handle;
+        Calls.then(
+                handle.watch(TopicZnode.PARENT, AddWatchMode.PERSISTENT, watcher),
+                watched -> report(watchedHandle, TopicZnode.PARENT),
+                failure -> refused(watchedHandle, failure));
+    }
+
+    private void report(ZkHandle watchedHandle, String path) {
+        if (watchedHandle == handle) {
+            onChange.accept(path);
+        }
+    }
+
     /** Removes the watch on topics, until {@link #set}. If that fails, events still come, which does no harm. */
     void remove() {
         complete = false;
@@ -105,10 +141,11 @@ final class TopicWatches {
         if (failure.is(Code.UNIMPLEMENTED)) {
             unsupported = true;
             LOG.warn(
-                    "This ZooKeeper server cannot watch {}, because it is older than 3.6 or runs WatchManagerOptimized. Each "
-                            + "failover reads all topics, and topics created by writing znodes are noticed only at "
-                            + "the next failover",
+                    "This ZooKeeper server cannot watch {} recursively, because it is older than 3.6 or runs "
+                            + "WatchManagerOptimized. Each new controller reads all topics first, as Apache Kafka's does",
                     TopicZnode.PARENT);
+            watchNames();
+            onUnsupported.run();
         } else {
             LOG.error("Cannot watch {}; retrying: {}", TopicZnode.PARENT, failure.getMessage());
             session.thread().schedule(ZkSession.RETRY_MS, () -> {

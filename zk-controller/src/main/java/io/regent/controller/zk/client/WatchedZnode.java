@@ -1,5 +1,8 @@
 package io.regent.controller.zk.client;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,6 +28,11 @@ public final class WatchedZnode<T> {
     private final Function<ZkHandle, CompletableFuture<T>> reader;
     private final Consumer<T> receiver;
     private final AddWatchMode mode;
+    /** The children that have a watch of their own on this connection. */
+    private final Set<String> watchedChildren = new HashSet<>();
+    /** Whether the server of this connection has refused a recursive watch, so that each child needs its own. */
+    private boolean watchesEachChild;
+
     private T last;
     private ZkHandle watchedHandle;
     private Watcher watcher;
@@ -33,6 +41,7 @@ public final class WatchedZnode<T> {
     private boolean stopped;
 
     /**
+     * @param mode a recursive watch covers only the znode and its children on a server that has no such watches
      * @param initial the result of {@link #last} before the first read
      * @param reader reads the znode, and what belongs to it
      * @param receiver gets each result, when {@link #last} returns it already
@@ -72,6 +81,8 @@ public final class WatchedZnode<T> {
                 }
             };
         }
+        watchesEachChild = false;
+        watchedChildren.clear();
         watch(handle, mode);
     }
 
@@ -82,7 +93,7 @@ public final class WatchedZnode<T> {
 
     private void watchFailed(ZkHandle handle, ZkFailure failure) {
         if (failure.is(Code.UNIMPLEMENTED)) {
-            // This server cannot watch a tree, only the list of children.
+            watchesEachChild = true;
             watch(handle, AddWatchMode.PERSISTENT);
         } else if (!failure.outcomeUnknown() && !stopped) {
             LOG.error("Cannot watch {}; retrying: {}", path, failure.getMessage());
@@ -123,6 +134,24 @@ public final class WatchedZnode<T> {
                     reading = false;
                     readFailed(failure);
                 });
+        if (watchesEachChild) {
+            Calls.then(
+                    handle.children(path),
+                    names -> watchNewChildren(handle, names),
+                    failure -> watchFailed(handle, failure));
+        }
+    }
+
+    /** Runs beside the read, which it must not delay. So a child may have changed before it is watched, and is read again. */
+    private void watchNewChildren(ZkHandle handle, List<String> names) {
+        for (String name : names) {
+            if (handle == watchedHandle && watchedChildren.add(name)) {
+                Calls.then(
+                        handle.watch(path + "/" + name, AddWatchMode.PERSISTENT, watcher),
+                        watched -> readAgain(),
+                        failure -> watchFailed(handle, failure));
+            }
+        }
     }
 
     private void readFailed(ZkFailure failure) {

@@ -28,6 +28,17 @@ public interface ZkHandle {
      * limits the number of paths. */
     CompletableFuture<List<Optional<Znode>>> readAll(List<String> paths);
 
+    /**
+     * As {@link #readAll}, and notifies the watcher of at least the next change of each znode that exists, unless the connection is
+     * lost before. Every server supports this.
+     */
+    default CompletableFuture<List<Optional<Znode>>> readAndWatch(List<String> paths, Watcher watcher) {
+        return CompletableFuture.allOf(paths.stream()
+                        .map(path -> watch(path, AddWatchMode.PERSISTENT, watcher))
+                        .toArray(CompletableFuture[]::new))
+                .thenCompose(watched -> readAll(paths));
+    }
+
     /** The names of a znode's children; empty when it does not exist. */
     CompletableFuture<List<String>> children(String path);
 

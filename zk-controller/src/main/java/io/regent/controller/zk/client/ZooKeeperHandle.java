@@ -53,10 +53,15 @@ final class ZooKeeperHandle implements ZkHandle {
 
     @Override
     public CompletableFuture<Optional<Znode>> read(String path) {
+        return read(path, null);
+    }
+
+    /** @param watcher of the next change, if the znode exists; null for none */
+    private CompletableFuture<Optional<Znode>> read(String path, Watcher watcher) {
         CompletableFuture<Optional<Znode>> future = timedCall();
         zooKeeper.getData(
                 path,
-                false,
+                watcher,
                 (rc, p, ctx, data, stat) -> {
                     if (rc == Code.NONODE.intValue()) {
                         complete(future, Optional.empty());
@@ -73,20 +78,26 @@ final class ZooKeeperHandle implements ZkHandle {
         if (paths.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return zooKeeper.servers().isOld() ? readOneByOne(paths) : readAtOnce(paths);
+        return zooKeeper.servers().isOld() ? readOneByOne(paths, null) : readAtOnce(paths);
     }
 
-    private CompletableFuture<List<Optional<Znode>>> readOneByOne(List<String> paths) {
+    /** One request a znode, and no watch stays behind on a deleted one. */
+    @Override
+    public CompletableFuture<List<Optional<Znode>>> readAndWatch(List<String> paths, Watcher watcher) {
+        return readOneByOne(paths, watcher);
+    }
+
+    private CompletableFuture<List<Optional<Znode>>> readOneByOne(List<String> paths, Watcher watcher) {
         List<CompletableFuture<Optional<Znode>>> reads =
-                paths.stream().map(this::readIfValid).toList();
+                paths.stream().map(path -> readIfValid(path, watcher)).toList();
         return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .thenApply(done -> reads.stream().map(CompletableFuture::join).toList());
     }
 
     /** A path that ZooKeeper does not allow is treated as a missing znode. */
-    private CompletableFuture<Optional<Znode>> readIfValid(String path) {
+    private CompletableFuture<Optional<Znode>> readIfValid(String path, Watcher watcher) {
         try {
-            return read(path);
+            return read(path, watcher);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.supplyAsync(Optional::empty, thread);
         }
@@ -106,7 +117,7 @@ final class ZooKeeperHandle implements ZkHandle {
                 null);
         // The client sends none of the reads if one path is invalid.
         return future.exceptionallyCompose(
-                thrown -> ZkFailure.of(thrown).is(Code.BADARGUMENTS) ? readOneByOne(paths) : future);
+                thrown -> ZkFailure.of(thrown).is(Code.BADARGUMENTS) ? readOneByOne(paths, null) : future);
     }
 
     private void settleReads(

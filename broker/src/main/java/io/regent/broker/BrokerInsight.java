@@ -2,6 +2,7 @@ package io.regent.broker;
 
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
+import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
 import io.regent.metadata.znode.ControllerZnode;
@@ -50,6 +51,9 @@ public record BrokerInsight(
 
         /** The last deaths that this node noticed, oldest first. */
         List<NoticedDeath> deaths();
+
+        /** What keeps this node from serving the brokers, or could not be checked; the most serious first. */
+        List<Finding> findings();
     }
 
     /**

@@ -25,6 +25,9 @@ public final class FakeAuthorizer implements Authorizer {
     /** An operation on all resources of a type. */
     record Right(AclOperation operation, ResourceType type) {}
 
+    /** A node with this id has only the granted rights too. */
+    static final int RESTRICTED_NODE = 77;
+
     private static volatile Predicate<Right> granted = right -> false;
 
     static void grant(Set<Right> rights) {
@@ -47,8 +50,9 @@ public final class FakeAuthorizer implements Authorizer {
     public AuthorizationResult authorizeByResourceType(
             AuthorizableRequestContext context, AclOperation operation, ResourceType type) {
         // Version 0 of ControlledShutdown has no client id.
-        boolean restricted =
-                context.clientId().equals("test-client") || context.clientId().isEmpty();
+        boolean restricted = context.clientId().equals("test-client")
+                || context.clientId().isEmpty()
+                || context.clientId().equals(Integer.toString(RESTRICTED_NODE));
         return !restricted || granted.test(new Right(operation, type))
                 ? AuthorizationResult.ALLOWED
                 : AuthorizationResult.DENIED;

@@ -79,6 +79,11 @@ function showVerdict({ controller, partitions, brokers }) {
   show('facts', facts, () => facts.map(fact => make('span', {}, fact)));
 }
 
+/** Why this node stands back from being the controller, and what it could not check. */
+function showFindings({ findings }) {
+  show('findings', findings, () => findings.map(each => make('p', { class: each.level === 'error' ? 'alarm' : 'soft' }, `${each.message} ${each.remedy}`)));
+}
+
 function showBrokers({ brokers, controller }) {
   show('brokers', [brokers, controller?.id], () => brokers.map(broker => {
     const rules = broker.live && broker.id === controller?.id;
@@ -226,7 +231,7 @@ async function refresh() {
   const cluster = await response.json();
   document.title = `Regent ${cluster.clusterId}`;
   byId('title').textContent = `Cluster ${cluster.clusterId}, seen by broker ${cluster.broker}`;
-  for (const part of [showVerdict, showBrokers, showFailover, showReassignments, showPartitions, showTransactions, showChanges, showTerms]) part(cluster);
+  for (const part of [showFindings, showVerdict, showBrokers, showFailover, showReassignments, showPartitions, showTransactions, showChanges, showTerms]) part(cluster);
   lastResponseMs = Date.now();
 }
 

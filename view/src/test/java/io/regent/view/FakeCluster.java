@@ -5,6 +5,7 @@ import io.regent.broker.BrokerInsight.ControllerInsight;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
+import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
 import io.regent.metadata.znode.ControllerZnode;
@@ -33,6 +34,7 @@ public final class FakeCluster implements ControllerInsight {
     public volatile boolean serving = true;
     public volatile List<Reassignment> reassignments = List.of();
     public volatile List<OpenTransaction> transactions = List.of();
+    public volatile List<Finding> findings = List.of();
     public volatile List<PastTerm> terms = List.of();
 
     private final Map<String, Uuid> topicIds = new HashMap<>();
@@ -115,5 +117,10 @@ public final class FakeCluster implements ControllerInsight {
     @Override
     public List<NoticedDeath> deaths() {
         return deaths;
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return findings;
     }
 }

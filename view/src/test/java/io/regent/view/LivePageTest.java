@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.broker.AdminEndpoint;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
+import io.regent.controller.fitness.Finding;
 import io.regent.testing.Browser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.awaitility.Awaitility;
@@ -104,6 +106,21 @@ class LivePageTest {
 
         browser.screenshot(SCREENSHOTS.resolve("live-" + width + "-" + colours + ".png"));
         assertThat(browser.layoutFaults()).isEmpty();
+    }
+
+    @Test
+    void thePageSaysWhyTheNodeStandsBack() {
+        cluster.findings = List.of(new Finding(
+                "broker-too-old",
+                Finding.Level.ERROR,
+                "Broker 2 is too old.",
+                Optional.empty(),
+                List.of(2),
+                "Upgrade it."));
+
+        browser.open(endpoint.url(), 1600, 900);
+
+        await("#findings .alarm", "Broker 2 is too old. Upgrade it.");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerInsight;
+import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
@@ -30,5 +31,10 @@ record KnownController(ControllerNode node, ClusterZnodes znodes) implements Bro
     @Override
     public List<NoticedDeath> deaths() {
         return node.history().deaths();
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return node.status().findings();
     }
 }

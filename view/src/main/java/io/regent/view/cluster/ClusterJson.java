@@ -6,10 +6,12 @@ import io.regent.broker.BrokerInsight;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.NoticedDeath;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Node;
@@ -52,6 +54,7 @@ public final class ClusterJson implements AutoCloseable {
             json.writeStringField("clusterId", broker.clusterId());
             json.writeNumberField("broker", broker.brokerId());
             controller(json, overview.snapshot());
+            findings(json);
             brokers(json, overview);
             json.writeObjectFieldStart("partitions");
             json.writeNumberField("total", overview.snapshot().partitionCount());
@@ -120,6 +123,21 @@ public final class ClusterJson implements AutoCloseable {
             json.writeNumberField("since", term.get().sinceMs());
         }
         json.writeEndObject();
+    }
+
+    private void findings(JsonGenerator json) throws IOException {
+        json.writeArrayFieldStart("findings");
+        for (Finding finding : broker.controller().findings()) {
+            json.writeStartObject();
+            json.writeStringField("code", finding.code());
+            json.writeStringField("level", finding.level().name().toLowerCase(Locale.ROOT));
+            json.writeStringField("message", finding.message());
+            json.writeStringField("key", finding.key().orElse(null));
+            ids(json, "nodes", finding.nodes());
+            json.writeStringField("remedy", finding.remedy());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private void brokers(JsonGenerator json, Overview overview) throws IOException {

@@ -3,6 +3,7 @@ package io.regent.controller.link;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.port.BrokerLink;
 import io.regent.controller.port.LinkEvent;
 import io.regent.controller.transport.BrokerConnection;
@@ -178,6 +179,19 @@ public final class BrokerChannels implements BrokerLink {
     @Override
     public boolean hasUsableListener(BrokerRegistration broker) {
         return endpoint(broker).isPresent();
+    }
+
+    @Override
+    public CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
+        return transport.survey(broker);
+    }
+
+    @Override
+    public Set<Integer> refusingBrokers() {
+        return connector.obstacles().current().entrySet().stream()
+                .filter(each -> each.getValue().cause() != Obstacle.Cause.UNREACHABLE)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     @Override

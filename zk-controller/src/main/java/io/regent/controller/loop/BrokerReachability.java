@@ -35,9 +35,7 @@ final class BrokerReachability {
     private final LoopPorts ports;
     private final Peers peers;
 
-    private int failedChecks;
-    /** Whether this node has resigned for this reason and the brokers are still unreachable: no other node may have run. */
-    private boolean resigned;
+    private final Resignation resignation = new Resignation(FAILED_CHECKS_TO_RESIGN);
 
     BrokerReachability(int nodeId, LoopPorts ports, Peers peers) {
         this.nodeId = nodeId;
@@ -52,6 +50,11 @@ final class BrokerReachability {
         return ports.link().hasUsableListener(broker)
                 ? ports.peers().connectionState(broker.id())
                 : PeerWatch.ConnectionState.FAILED;
+    }
+
+    /** Whether the broker cannot be connected to, or does not respond. */
+    boolean misses(BrokerRegistration broker) {
+        return connectionState(broker) == PeerWatch.ConnectionState.FAILED;
     }
 
     private int count(PeerWatch.ConnectionState state) {
@@ -74,13 +77,7 @@ final class BrokerReachability {
 
     /** Checks the connections; true if the controller should resign. True only once until more brokers can be reached. */
     boolean shouldResign() {
-        failedChecks = missesMost() ? failedChecks + 1 : 0;
-        resigned &= failedChecks > 0;
-        if (resigned || failedChecks < FAILED_CHECKS_TO_RESIGN) {
-            return false;
-        }
-        resigned = true;
-        return true;
+        return resignation.isDue(missesMost());
     }
 
     /** Describes the problem for the operator, with the listener names, since a wrong one is the most frequent cause. */

@@ -4,6 +4,7 @@ import io.regent.controller.Term;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.StoreEvent;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.common.utils.ExponentialBackoff;
@@ -44,6 +45,7 @@ final class Candidate {
     private final TermClock clock;
     private final PreferredTakeover takeover;
     private final BrokerReachability reachability;
+    private final NodeFitness fitness;
 
     /** The node that {@code /controller} names; empty if it cannot be parsed. Meaningless while it is vacant. */
     private OptionalInt owner = OptionalInt.empty();
@@ -67,7 +69,8 @@ final class Candidate {
             SilentNodes silentNodes,
             TermTimeline timeline,
             TermClock clock,
-            BrokerReachability reachability) {
+            BrokerReachability reachability,
+            NodeFitness fitness) {
         this.settings = settings;
         this.ports = ports;
         this.phase = phase;
@@ -77,6 +80,7 @@ final class Candidate {
         this.clock = clock;
         this.takeover = new PreferredTakeover(settings);
         this.reachability = reachability;
+        this.fitness = fitness;
     }
 
     /** The node that holds {@code /controller}; empty if there is none, or the znode cannot be parsed. */
@@ -84,20 +88,24 @@ final class Candidate {
         return vacant ? OptionalInt.empty() : owner;
     }
 
-    /** Runs for controller now, or after others if this node reaches too few brokers. Does nothing on a node that never runs. */
+    /** Runs for controller now, or after others if this node cannot serve the brokers. Does nothing on a node that never runs. */
     void runForController() {
         if (settings.candidacy() == Candidacy.NEVER) {
             phase.enter(Phase.FOLLOWING);
-        } else if (reachability.missesMost() && !silentNodes.isThisNodeSuspected()) {
-            runAfterOthers();
+            return;
+        }
+        Optional<String> unfit =
+                reachability.missesMost() ? Optional.of(reachability.describe()) : fitness.disqualification();
+        if (unfit.isPresent() && !silentNodes.isThisNodeSuspected()) {
+            runAfterOthers(unfit.get());
         } else {
             startElection(ports.store()::runForController);
         }
     }
 
     /** Runs for controller after other nodes have had time to be elected. */
-    void runAfterOthers() {
-        timeline.yieldsToOthers(reachability.describe());
+    void runAfterOthers(String reason) {
+        timeline.yieldsToOthers(reason);
         phase.enterCandidateAfter(
                 BrokerReachability.HEAD_START_MS, () -> startElection(ports.store()::runForController));
     }
@@ -219,15 +227,20 @@ final class Candidate {
     }
 
     /** A takeover that fails ends like any other election, after which this is checked again. */
-    private void takeOverIfPreferred() {
+    void takeOverIfPreferred() {
         if (!phase.is(Phase.FOLLOWING)
                 || vacant
                 || silentNodes.isThisNodeSuspected()
                 || !takeover.shouldTakeOverFrom(owner)) {
             return;
         }
-        if (!reachability.reachesHalf()) {
+        boolean unfit = fitness.hasErrors();
+        if (!reachability.reachesHalf() || !fitness.isKnown()) {
             checkReachabilityAgain();
+            return;
+        }
+        if (unfit) {
+            // Checked again after the next survey or registration.
             return;
         }
         long nowMs = ports.timers().nowMs();
@@ -240,7 +253,7 @@ final class Candidate {
         }
     }
 
-    /** The connections to the brokers are still being made, or cannot be made. */
+    /** The connections to the brokers and their surveys are still being made, or cannot be made. */
     private void checkReachabilityAgain() {
         if (reachability.missesMost() && !unreachabilityLogged) {
             unreachabilityLogged = true;
@@ -256,12 +269,14 @@ final class Candidate {
     }
 
     /**
-     * Replaces the dead node if it is the controller. A node that may not run for controller only deletes {@code /controller}.
+     * Replaces the dead node if it is the controller. A node that may not run for controller, or should let others go first, only deletes {@code /controller}.
      *
      * @param epoch the highest controller epoch known
      */
     void replaceIfController(PeerWatch.Dead dead, int epoch) {
-        if (settings.candidacy() == Candidacy.NEVER || silentNodes.isThisNodeSuspected()) {
+        if (settings.candidacy() == Candidacy.NEVER
+                || silentNodes.isThisNodeSuspected()
+                || fitness.disqualification().isPresent()) {
             removeIfController(dead, epoch);
         } else if (isFollowed(dead)) {
             timeline.replacesController(dead);

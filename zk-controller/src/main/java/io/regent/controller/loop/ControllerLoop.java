@@ -10,6 +10,7 @@ import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -64,6 +65,7 @@ public final class ControllerLoop {
     private final DeathReports deathReports;
     private final SilentNodes silentNodes;
     private final BrokerReachability reachability;
+    private final NodeFitness fitness;
     private final Candidate candidate;
     private final AttemptLimit renewals = new AttemptLimit(MAX_RENEWALS, RENEWALS_WINDOW_MS);
     private final AttemptLimit raises = new AttemptLimit(MAX_RAISES, RAISES_WINDOW_MS);
@@ -111,7 +113,10 @@ public final class ControllerLoop {
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
         this.reachability = new BrokerReachability(settings.nodeId(), ports, peers);
-        this.candidate = new Candidate(settings, ports, phase, peers, silentNodes, timeline, clock, reachability);
+        this.fitness = new NodeFitness(
+                settings, ports.link(), phase, peers, reachability, new BrokerSurveys(ports.link(), phase, this::post));
+        this.candidate =
+                new Candidate(settings, ports, phase, peers, silentNodes, timeline, clock, reachability, fitness);
         metrics.observe(this::status, inbox::size);
     }
 
@@ -227,6 +232,10 @@ public final class ControllerLoop {
             case Inbound.FromLink(LinkEvent event) -> linkEvent(event);
             case Inbound.FromClient client -> request(client);
             case Inbound.FromPeerWatch(PeerWatch.Report report) -> peerReport(report);
+            case Inbound.Surveyed surveyed -> {
+                fitness.surveyed(surveyed.survey());
+                candidate.takeOverIfPreferred();
+            }
             case Inbound.TimerFired timer -> phase.timerFired(timer);
             case Inbound.Close close -> {
                 leave("the broker is shutting down");
@@ -314,10 +323,12 @@ public final class ControllerLoop {
                 peers.brokersObserved(observed);
                 silentNodes.registrationsChanged();
                 liveBrokersMayHaveChanged();
+                fitnessMayHaveChanged();
             }
             case StoreEvent.ControllerOnlyNodesObserved observed -> {
                 peers.controllerOnlyNodesObserved(observed.controllers());
                 silentNodes.registrationsChanged();
+                fitnessMayHaveChanged();
             }
             case StoreEvent.SilenceObserved observed -> silentNodes.observed(observed.reports());
             case StoreEvent.PreferredControllersObserved observed ->
@@ -337,6 +348,11 @@ public final class ControllerLoop {
             case StoreEvent.CommitFailed late -> {}
             case StoreEvent.CommitCollided late -> {}
         }
+    }
+
+    private void fitnessMayHaveChanged() {
+        fitness.registrationsChanged();
+        candidate.takeOverIfPreferred();
     }
 
     private boolean isCurrent(Term term) {
@@ -451,15 +467,17 @@ public final class ControllerLoop {
         if (settings.autoRebalance()) {
             scheduleRebalance(NodeSettings.FIRST_REBALANCE_MS);
         }
-        checkReachability();
+        phase.after(BrokerReachability.CHECK_MS, this::checkFitness);
     }
 
-    private void checkReachability() {
-        if (reachability.shouldResign()) {
-            resign(reachability.describe());
-            candidate.runAfterOthers();
+    private void checkFitness() {
+        Optional<String> reason =
+                reachability.shouldResign() ? Optional.of(reachability.describe()) : fitness.reasonToResign();
+        if (reason.isPresent()) {
+            resign(reason.get());
+            candidate.runAfterOthers(reason.get());
         } else {
-            phase.after(BrokerReachability.CHECK_MS, this::checkReachability);
+            phase.after(BrokerReachability.CHECK_MS, this::checkFitness);
         }
     }
 
@@ -536,6 +554,7 @@ public final class ControllerLoop {
                 candidate.controllerId(),
                 status.knownEpoch(),
                 image,
-                activeTerm == null ? 0 : activeTerm.waitingEvents());
+                activeTerm == null ? 0 : activeTerm.waitingEvents(),
+                fitness.findings());
     }
 }

@@ -7,6 +7,7 @@ import io.regent.controller.decision.Decision;
 import io.regent.controller.decision.Reason;
 import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.event.Event;
+import io.regent.controller.fitness.Finding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
- * The controller's JMX beans, under Kafka's names. Gauges read the loop's last status, and are zero on a node that is not the
+ * The controller's JMX beans, under Kafka's names. Gauges read the loop's last status; those about the cluster are zero on a node that is not the
  * active controller. Any thread.
  */
 public final class ControllerMetrics implements AutoCloseable {
@@ -81,6 +82,9 @@ public final class ControllerMetrics implements AutoCloseable {
         gauge("ActiveControllerCount", () -> status.get().active() ? 1 : 0);
         gauge("ControllerState", () -> state);
         gauge("InvalidDecisionCount", this::invalidDecisions);
+        gauge("FitnessErrorCount", () -> (int) status.get().findings().stream()
+                .filter(finding -> finding.level() == Finding.Level.ERROR)
+                .count());
         gauge("ActiveBrokerCount", () -> counts.of(status.get().image()).liveBrokers());
         // Only KRaft fences registered brokers.
         gauge("FencedBrokerCount", () -> 0);

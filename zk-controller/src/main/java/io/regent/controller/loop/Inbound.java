@@ -2,6 +2,7 @@ package io.regent.controller.loop;
 
 import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.Event;
+import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.port.LinkEvent;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.StoreEvent;
@@ -18,6 +19,8 @@ sealed interface Inbound {
     record FromClient(Event.Request request, CompletableFuture<ControllerResponse> response) implements Inbound {}
 
     record FromPeerWatch(PeerWatch.Report report) implements Inbound {}
+
+    record Surveyed(BrokerSurvey survey) implements Inbound {}
 
     /** The task runs only if the loop is still in the phase in which the timer was set, or if it was set for any phase. */
     record TimerFired(int phaseNumber, Runnable task) implements Inbound {}

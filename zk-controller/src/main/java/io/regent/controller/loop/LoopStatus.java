@@ -1,6 +1,8 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.fitness.Finding;
 import io.regent.metadata.ClusterImage;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -11,14 +13,20 @@ import java.util.OptionalInt;
  * @param knownEpoch the highest content of {@code /controller_epoch} seen so far; 0 before the first
  * @param image the cluster, on the active controller; empty on others
  * @param waitingEvents how many events wait for a decision
+ * @param findings what keeps this node from serving the brokers, or could not be checked; the most serious first
  */
 public record LoopStatus(
-        boolean active, OptionalInt controllerId, int knownEpoch, ClusterImage image, int waitingEvents) {
+        boolean active,
+        OptionalInt controllerId,
+        int knownEpoch,
+        ClusterImage image,
+        int waitingEvents,
+        List<Finding> findings) {
 
-    static final LoopStatus AT_START = new LoopStatus(false, OptionalInt.empty(), 0, ClusterImage.EMPTY, 0);
+    static final LoopStatus AT_START = new LoopStatus(false, OptionalInt.empty(), 0, ClusterImage.EMPTY, 0, List.of());
 
     /** Keeps the higher epoch, since an old observation may arrive late. */
     LoopStatus withEpoch(int epoch) {
-        return new LoopStatus(active, controllerId, Math.max(knownEpoch, epoch), image, waitingEvents);
+        return new LoopStatus(active, controllerId, Math.max(knownEpoch, epoch), image, waitingEvents, findings);
     }
 }

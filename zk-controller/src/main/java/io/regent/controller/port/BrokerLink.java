@@ -3,8 +3,11 @@ package io.regent.controller.port;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -43,6 +46,16 @@ public interface BrokerLink extends AutoCloseable {
     /** Whether the broker has a listener to which the controller can connect. */
     default boolean hasUsableListener(BrokerRegistration broker) {
         return true;
+    }
+
+    /** Asks the broker what a controller must know about it, in any term or none. The future never fails, and completes on any thread. */
+    default CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
+        return CompletableFuture.completedFuture(BrokerSurvey.blank(broker));
+    }
+
+    /** The brokers that currently refuse this node's certificate, login or requests. */
+    default Set<Integer> refusingBrokers() {
+        return Set.of();
     }
 
     /** Whether requests can be sent to the broker now; false if unknown. */

@@ -1,8 +1,10 @@
 package io.regent.controller.transport;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -21,11 +23,23 @@ final class BrokerSettingsReader {
 
     private static final int DEFAULT_MIN_ISR = 1;
 
+    private static final List<String> MIN_ISR = List.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+
     private BrokerSettingsReader() {}
+
+    /** All settings that have a value that is not secret; none if the broker refuses to describe them. */
+    static CompletableFuture<Map<String, String>> all(BrokerConnection connection, int brokerId) {
+        return describe(connection, brokerId, null)
+                .thenApply(results -> results.stream()
+                        .flatMap(result -> result.configs().stream())
+                        .filter(config -> config.value() != null)
+                        .collect(Collectors.toMap(
+                                config -> config.name(), config -> config.value(), (first, second) -> first)));
+    }
 
     /** See {@link BrokerConnection#minIsr}. Synonyms are in the order of their precedence. */
     static CompletableFuture<Integer> minIsr(BrokerConnection connection, int brokerId) {
-        return describe(connection, brokerId)
+        return describe(connection, brokerId, MIN_ISR)
                 .thenApply(results -> results.stream()
                         .flatMap(result -> result.configs().stream())
                         .filter(config -> config.name().equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG))
@@ -39,12 +53,14 @@ final class BrokerSettingsReader {
 
     /** Whether the broker says that it has another id: it refuses to describe any broker but itself. */
     static CompletableFuture<Boolean> isAnotherBroker(BrokerConnection connection, int brokerId) {
-        return describe(connection, brokerId)
+        return describe(connection, brokerId, MIN_ISR)
                 .thenApply(results ->
                         results.stream().anyMatch(result -> result.errorCode() == Errors.INVALID_REQUEST.code()));
     }
 
-    private static CompletableFuture<List<DescribeConfigsResult>> describe(BrokerConnection connection, int brokerId) {
+    /** @param keys null for all */
+    private static CompletableFuture<List<DescribeConfigsResult>> describe(
+            BrokerConnection connection, int brokerId, List<String> keys) {
         Optional<Short> version = connection.version(ApiKeys.DESCRIBE_CONFIGS, LOWEST_VERSION);
         if (version.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
@@ -54,7 +70,7 @@ final class BrokerSettingsReader {
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType(ConfigResource.Type.BROKER.id())
                         .setResourceName(Integer.toString(brokerId))
-                        .setConfigurationKeys(List.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG))));
+                        .setConfigurationKeys(keys)));
         return connection
                 .send(Body.of(request, version.get()))
                 .thenApply(response ->

@@ -1,9 +1,11 @@
 package io.regent.controller.transport;
 
+import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Provides event loops and connections to {@link BrokerChannels}, behind an interface for simulations. Any thread. */
@@ -29,6 +31,14 @@ public interface BrokerTransport extends AutoCloseable {
 
     /** Keeps a connection ready to exactly these brokers, if making one is expensive. Called by the thread that calls {@link #loopFor}. */
     default void prepare(Collection<BrokerRegistration> brokers) {}
+
+    /**
+     * Asks the broker what a controller must know about it, over a new connection. The future never fails; each step takes at most the
+     * request timeout.
+     */
+    default CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
+        return CompletableFuture.completedFuture(BrokerSurvey.blank(broker));
+    }
 
     /** Runs the task on every event loop. This task may block: nothing is sent or received meanwhile. */
     void executeOnEveryLoop(Runnable task);

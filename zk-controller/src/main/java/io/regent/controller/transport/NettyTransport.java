@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -74,6 +76,11 @@ public final class NettyTransport implements BrokerTransport {
                 loop, at, listener -> NettyConnection.open(loop, connector, broker.id(), at, settings, listener));
         loop.execute(connection::open);
         return new Spare(broker, loop, connection);
+    }
+
+    @Override
+    public CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
+        return BrokerSurveyor.survey(loops.next(), connector, settings, broker);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.regent.controller.loop;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.BrokerQuery;
+import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.port.BrokerLink;
 import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
@@ -10,7 +11,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A link that records the announcements. */
 final class FakeLink implements BrokerLink {
@@ -23,6 +26,12 @@ final class FakeLink implements BrokerLink {
 
     /** The connected brokers. */
     Set<Integer> connected = Set.of();
+
+    /** How surveys end. */
+    Function<BrokerRegistration, CompletableFuture<BrokerSurvey>> surveyor = BrokerLink.super::survey;
+
+    final List<Integer> surveyed = new ArrayList<>();
+    Set<Integer> refusing = Set.of();
 
     int endedTerms;
     private Consumer<LinkEvent> listener;
@@ -70,5 +79,16 @@ final class FakeLink implements BrokerLink {
     @Override
     public void query(Term term, BrokerQuery query) {
         queries.add(query);
+    }
+
+    @Override
+    public CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
+        surveyed.add(broker.id());
+        return surveyor.apply(broker);
+    }
+
+    @Override
+    public Set<Integer> refusingBrokers() {
+        return refusing;
     }
 }

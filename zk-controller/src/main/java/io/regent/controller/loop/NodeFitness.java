@@ -1,0 +1,174 @@
+package io.regent.controller.loop;
+
+import io.regent.controller.fitness.BrokerSurvey;
+import io.regent.controller.fitness.Finding;
+import io.regent.controller.fitness.Fitness;
+import io.regent.controller.port.BrokerLink;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What {@link Fitness} says about this node now, and what follows from that for its candidacy. Used by the loop only. */
+final class NodeFitness {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeFitness.class);
+
+    /** Leaves time for several surveys, since a broker's authorizer may deny requests while it starts. */
+    static final int FAILED_CHECKS_TO_RESIGN = 5;
+
+    private final NodeSettings settings;
+    private final BrokerLink link;
+    private final CurrentPhase phase;
+    private final Peers peers;
+    private final BrokerReachability reachability;
+    private final BrokerSurveys surveys;
+    private final Resignation resignation = new Resignation(FAILED_CHECKS_TO_RESIGN);
+
+    private List<Finding> findings = List.of();
+    private Optional<Finding> disqualification = Optional.empty();
+    private boolean outdated;
+    /** Whether the findings were made while most heartbeats failed. */
+    private boolean missedMost;
+
+    private boolean reviewPending;
+
+    NodeFitness(
+            NodeSettings settings,
+            BrokerLink link,
+            CurrentPhase phase,
+            Peers peers,
+            BrokerReachability reachability,
+            BrokerSurveys surveys) {
+        this.settings = settings;
+        this.link = link;
+        this.phase = phase;
+        this.peers = peers;
+        this.reachability = reachability;
+        this.surveys = surveys;
+    }
+
+    private boolean hasControllerRole() {
+        return settings.candidacy() != Candidacy.NEVER;
+    }
+
+    /** A node that is only a broker needs to know no more than the versions of Apache Kafka's brokers. */
+    void registrationsChanged() {
+        outdated = true;
+        if (surveys.cover(peers.registered().stream()
+                .filter(broker -> broker.id() != settings.nodeId())
+                .filter(broker -> hasControllerRole() || broker.mark().isEmpty())
+                .toList())) {
+            resignation.allowAgain();
+        }
+    }
+
+    void surveyed(BrokerSurvey survey) {
+        outdated = true;
+        surveys.surveyed(survey);
+    }
+
+    /** The current findings, the most serious first. */
+    List<Finding> findings() {
+        if (outdated) {
+            judge();
+        }
+        return findings;
+    }
+
+    /** Why other nodes should be the controller, as last judged. It costs nothing, so an election may ask. */
+    Optional<String> disqualification() {
+        return disqualification.map(Finding::message);
+    }
+
+    boolean hasErrors() {
+        reviewHeartbeats();
+        return findings().stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR);
+    }
+
+    /** Whether all is known that can be known. The survey of a broker that does not respond to heartbeats is not awaited. */
+    boolean isKnown() {
+        boolean listenersMatter = peers.registered().stream()
+                .flatMap(broker -> surveys.last(broker).stream())
+                .anyMatch(survey -> survey.controllerListener().isPresent());
+        return !(listenersMatter && ownListeners().isEmpty())
+                && peers.live().stream().noneMatch(broker -> surveys.awaits(broker) && !reachability.misses(broker));
+    }
+
+    /** One periodic check of the active controller; returns the reason if it should resign. */
+    Optional<String> reasonToResign() {
+        Set<Integer> refusing = link.refusingBrokers();
+        peers.registered().stream()
+                .filter(broker -> refusing.contains(broker.id()))
+                .forEach(surveys::repeat);
+        boolean failed = hasErrors() && disqualification.isPresent();
+        return resignation.isDue(failed) ? disqualification() : Optional.empty();
+    }
+
+    /** Heartbeats raise no event when they succeed again, so a finding that rests on them is reviewed until they do. */
+    private void reviewHeartbeats() {
+        boolean missesMost = reachability.missesMost();
+        outdated |= missesMost != missedMost;
+        missedMost = missesMost;
+        if (missesMost && !reviewPending) {
+            reviewPending = true;
+            phase.afterInAnyPhase(BrokerReachability.CHECK_MS, () -> {
+                reviewPending = false;
+                reviewHeartbeats();
+            });
+        }
+    }
+
+    private void judge() {
+        List<BrokerRegistration> brokers = peers.registered();
+        Fitness.Node node =
+                new Fitness.Node(settings.nodeId(), !settings.controllerOnly(), hasControllerRole(), ownListeners());
+        List<Finding> found =
+                Fitness.of(node, brokers.stream().map(this::current).toList());
+        found.stream().filter(this::isNew).forEach(this::log);
+        findings = found;
+        outdated = false;
+        disqualification = found.stream()
+                .filter(finding -> Fitness.disqualifies(finding, brokers.size()))
+                .findFirst();
+        if (disqualification.isEmpty()) {
+            resignation.startOver();
+        }
+    }
+
+    /** Heartbeats are more recent than a survey that once succeeded. */
+    private BrokerSurvey current(BrokerRegistration broker) {
+        BrokerSurvey last = surveys.last(broker).orElseGet(() -> BrokerSurvey.blank(broker));
+        return missedMost && last.failure().isEmpty() && reachability.misses(broker)
+                ? BrokerSurvey.failed(broker, BrokerSurvey.Cause.UNREACHABLE, "no response to heartbeats")
+                : last;
+    }
+
+    private List<Endpoint> ownListeners() {
+        return peers.nodes().stream()
+                .filter(node -> node.id() == settings.nodeId())
+                .flatMap(node -> node.endpoints().stream())
+                .toList();
+    }
+
+    /** The surveys of a cluster arrive one by one, so a finding that only names more brokers is not new. */
+    private boolean isNew(Finding finding) {
+        return findings.stream().noneMatch(known -> known.code().equals(finding.code()));
+    }
+
+    /** Brokers that start or die are unreachable for a moment. That is logged only where it has a consequence. */
+    private void log(Finding finding) {
+        if (finding.code().equals(Fitness.BROKER_UNREACHABLE)) {
+            return;
+        }
+        String text = finding.code() + ": " + finding.message() + " " + finding.remedy();
+        if (finding.level() == Finding.Level.ERROR) {
+            LOG.warn("[Controller id={}] does not fit this cluster: {}", settings.nodeId(), text);
+        } else {
+            LOG.info("[Controller id={}] could not check all brokers: {}", settings.nodeId(), text);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.regent.controller.fitness;
+
+import static io.regent.controller.fitness.GivenSurveys.denying;
+import static io.regent.controller.fitness.GivenSurveys.kafka23;
+import static io.regent.controller.fitness.GivenSurveys.kafka24;
+import static io.regent.controller.fitness.GivenSurveys.kafka28;
+import static io.regent.controller.fitness.GivenSurveys.kafka30;
+import static io.regent.controller.fitness.GivenSurveys.kafka39;
+import static io.regent.controller.fitness.GivenSurveys.with;
+import static io.regent.controller.fitness.GivenSurveys.withoutSettings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.controller.GivenBrokers;
+import io.regent.controller.fitness.BrokerSurvey.Cause;
+import io.regent.controller.fitness.Finding.Level;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FitnessTest {
+    private static final Endpoint DATA = GivenBrokers.plaintext(9092);
+    private static final Endpoint CONTROL = new Endpoint("CONTROL", "SSL", "127.0.0.1", 9093);
+    private static final Fitness.Node CONTROLLER = controller(DATA);
+    private static final Fitness.Node BROKER = new Fitness.Node(9, true, false, List.of(DATA));
+
+    private static Fitness.Node controller(Endpoint... listeners) {
+        return new Fitness.Node(9, false, true, List.of(listeners));
+    }
+
+    private static BrokerRegistration broker(int id) {
+        return GivenBrokers.broker(id, 100 + id, DATA, CONTROL);
+    }
+
+    private static Finding only(Fitness.Node node, BrokerSurvey... surveys) {
+        List<Finding> findings = Fitness.of(node, List.of(surveys));
+        assertThat(findings).hasSize(1);
+        return findings.getFirst();
+    }
+
+    private static void assertDisqualified(Finding finding, String code, Integer... brokers) {
+        assertThat(finding.code()).isEqualTo(code);
+        assertThat(finding.level()).isEqualTo(Level.ERROR);
+        assertThat(finding.nodes()).containsExactly(brokers);
+        assertThat(Fitness.disqualifies(finding, 100)).isTrue();
+    }
+
+    @Test
+    void aControllerServesEveryReleaseFromTwoPointFour() {
+        assertThat(Fitness.of(CONTROLLER, List.of(kafka24(broker(1)), kafka28(broker(2)), kafka39(broker(3)))))
+                .isEmpty();
+    }
+
+    @Test
+    void olderReleasesAreNamedInOneFinding() {
+        Finding finding = only(CONTROLLER, kafka23(broker(3)), kafka39(broker(2)), kafka23(broker(1)));
+        assertDisqualified(finding, "broker-too-old", 1, 3);
+        assertThat(finding.message()).contains("brokers 1, 3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2.3", "2.3-IV1", "0.10.2-IV0", "1.1.1"})
+    void anOldProtocolVersionDisqualifies(String version) {
+        assertDisqualified(
+                only(CONTROLLER, with(kafka39(broker(1)), BrokerSurvey.PROTOCOL_VERSION, version)),
+                "protocol-too-old",
+                1);
+    }
+
+    @Test
+    void theBrokerRoleNeedsReleaseAndProtocolOfThreePointZero() {
+        Finding finding = only(
+                BROKER,
+                kafka28(broker(1)),
+                with(kafka39(broker(2)), BrokerSurvey.PROTOCOL_VERSION, "2.8"),
+                kafka30(broker(3)));
+        assertThat(finding.code()).isEqualTo("too-old-for-broker-role");
+        assertThat(finding.nodes()).containsExactly(1, 2);
+        assertThat(Fitness.of(BROKER, List.of(withoutSettings(kafka28(broker(1))))))
+                .extracting(Finding::code)
+                .containsExactly("too-old-for-broker-role", "settings-unknown");
+    }
+
+    @Test
+    void aDeniedClusterActionDisqualifies() {
+        assertDisqualified(only(CONTROLLER, denying(broker(1)), kafka39(broker(2))), "not-authorized", 1);
+    }
+
+    @Test
+    void aMigrationToKRaftDisqualifies() {
+        assertDisqualified(
+                only(
+                        CONTROLLER,
+                        with(kafka39(broker(1)), BrokerSurvey.MIGRATION, "true"),
+                        with(kafka39(broker(2)), BrokerSurvey.MIGRATION, "false")),
+                "kraft-migration",
+                1);
+    }
+
+    @Test
+    void theNodeNeedsTheControlPlaneListenerWithItsSecurityProtocol() {
+        BrokerSurvey survey = with(kafka39(broker(1)), BrokerSurvey.CONTROL_PLANE_LISTENER, "control");
+        assertDisqualified(only(CONTROLLER, survey), "listener-missing", 1);
+        assertThat(only(controller(DATA, new Endpoint("CONTROL", "PLAINTEXT", "host", 1)), survey)
+                        .message())
+                .contains("CONTROL with security protocol SSL");
+        assertThat(Fitness.of(controller(DATA, CONTROL), List.of(survey))).isEmpty();
+    }
+
+    @Test
+    void theNodeNeedsTheInterBrokerListenerOfEachBroker() {
+        assertDisqualified(
+                only(
+                        CONTROLLER,
+                        kafka39(broker(1)),
+                        with(kafka39(broker(2)), BrokerSurvey.INTER_BROKER_LISTENER, "CONTROL")),
+                "listener-missing",
+                2);
+    }
+
+    @Test
+    void refusedSettingsAreUnknownAndNoError() {
+        Finding finding = only(CONTROLLER, withoutSettings(kafka39(broker(1))));
+        assertThat(finding.code()).isEqualTo("settings-unknown");
+        assertThat(finding.level()).isEqualTo(Level.UNKNOWN);
+        assertThat(Fitness.disqualifies(finding, 1)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLS, tls-failed", "LOGIN, login-failed", "NO_LISTENER, broker-listener-missing"})
+    void aRefusedConnectionIsAnErrorThatDisqualifiesOnlyWithMostBrokers(Cause cause, String code) {
+        Finding finding = only(CONTROLLER, BrokerSurvey.failed(broker(1), cause, "the detail"));
+        assertThat(finding.code()).isEqualTo(code);
+        assertThat(finding.level()).isEqualTo(Level.ERROR);
+        assertThat(finding.message()).contains("the detail");
+        assertThat(Fitness.disqualifies(finding, 1)).isTrue();
+        assertThat(Fitness.disqualifies(finding, 2)).isFalse();
+    }
+
+    @Test
+    void unreachableBrokersAreAnErrorOnlyIfTheyAreMost() {
+        BrokerSurvey unreachable = BrokerSurvey.failed(broker(1), Cause.UNREACHABLE, "refused");
+        assertThat(only(CONTROLLER, unreachable, kafka39(broker(2))).level()).isEqualTo(Level.UNKNOWN);
+        assertThat(only(CONTROLLER, unreachable).level()).isEqualTo(Level.ERROR);
+    }
+}

@@ -1,0 +1,257 @@
+package io.regent.controller.loop;
+
+import static io.regent.controller.fitness.GivenSurveys.kafka39;
+import static io.regent.controller.fitness.GivenSurveys.with;
+import static io.regent.controller.fitness.GivenSurveys.withoutSettings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.controller.ControllerSettings;
+import io.regent.controller.GivenBrokers;
+import io.regent.controller.Term;
+import io.regent.controller.fitness.BrokerSurvey;
+import io.regent.controller.fitness.Finding;
+import io.regent.controller.fitness.GivenSurveys;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Endpoint;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** A node stands back from a cluster that it cannot serve. */
+class UnfitNodeTest extends LoopFixture {
+    private static final int NODE = 9;
+    private static final Endpoint DATA = GivenBrokers.plaintext(9092);
+    private static final Endpoint CONTROL = new Endpoint("CONTROL", "PLAINTEXT", "127.0.0.1", 9093);
+    private static final long RESIGNS_WITHIN_MS =
+            (NodeFitness.FAILED_CHECKS_TO_RESIGN + 2) * BrokerReachability.CHECK_MS;
+    private static final StoreEvent VACANT = new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false);
+
+    /** What the survey of a broker finds, if not Kafka 3.9 in good order. */
+    private final Map<Integer, Function<BrokerRegistration, BrokerSurvey>> found = new HashMap<>();
+    /** The surveys that end only when the test says so. */
+    private final Map<Integer, CompletableFuture<BrokerSurvey>> slow = new HashMap<>();
+
+    private int epoch;
+
+    private static BrokerRegistration broker(int id) {
+        return GivenBrokers.broker(id, 100 + id, DATA, CONTROL);
+    }
+
+    private static BrokerSurvey unreachable(BrokerRegistration broker) {
+        return BrokerSurvey.failed(broker, BrokerSurvey.Cause.UNREACHABLE, "refused");
+    }
+
+    /** Joins brokers 1 to 3, of which 1 is the controller. */
+    private void join(Candidacy candidacy) {
+        link.surveyor = broker -> slow.getOrDefault(
+                broker.id(),
+                CompletableFuture.completedFuture(
+                        found.getOrDefault(broker.id(), GivenSurveys::kafka39).apply(broker)));
+        start(
+                new NodeSettings(
+                        NODE, candidacy, candidacy != Candidacy.NEVER, ControllerSettings.DEFAULTS, false, 300_000),
+                term -> new ScriptedCore());
+        deliver(
+                new StoreEvent.SessionStarted(),
+                new StoreEvent.PreferredControllersObserved(Set.of(NODE)),
+                listeningOn(DATA));
+        registered(broker(1), broker(2), broker(3));
+        deliver(new StoreEvent.ElectionLost(OptionalInt.of(1)));
+    }
+
+    private static StoreEvent listeningOn(Endpoint... listeners) {
+        return new StoreEvent.ControllerOnlyNodesObserved(List.of(GivenBrokers.broker(NODE, 50, listeners)));
+    }
+
+    private void registered(BrokerRegistration... brokers) {
+        deliver(new StoreEvent.BrokersObserved(List.of(brokers)));
+    }
+
+    private void winElection() {
+        deliver(VACANT);
+        pass(BrokerReachability.HEAD_START_MS);
+        epoch++;
+        Term term = new Term(NODE, epoch, epoch);
+        deliver(
+                new StoreEvent.Elected(term),
+                new StoreEvent.Loaded(term, ClusterImage.EMPTY, new TreeMap<>(), List.of()));
+        assertThat(loop.status().active()).isTrue();
+    }
+
+    /** In small steps, since the loop sets its next timer only when it runs. */
+    private void pass(long ms) {
+        for (long passed = 0; passed < ms; passed += BrokerReachability.FIRST_CHECK_MS) {
+            timers.pass(BrokerReachability.FIRST_CHECK_MS);
+            run();
+        }
+    }
+
+    private List<String> findings() {
+        return loop.status().findings().stream().map(Finding::code).toList();
+    }
+
+    @Test
+    void aTakeoverWaitsForTheSurveyOfEveryBroker() {
+        slow.put(3, new CompletableFuture<>());
+        join(Candidacy.PREFERRED);
+        pass(10_000);
+        assertThat(store.takenOverFrom).isEmpty();
+
+        slow.get(3).complete(kafka39(broker(3)));
+        run();
+        assertThat(store.takenOverFrom).containsExactly(1);
+    }
+
+    @Test
+    void aTakeoverDoesNotWaitForABrokerThatMissesItsHeartbeats() {
+        slow.put(3, new CompletableFuture<>());
+        join(Candidacy.PREFERRED);
+        peers.connectionStates.put(3, PeerWatch.ConnectionState.FAILED);
+        pass(BrokerReachability.FIRST_CHECK_MS);
+        assertThat(store.takenOverFrom).containsExactly(1);
+    }
+
+    @Test
+    void aBrokerThatIsTooOldPreventsTheTakeoverUntilItIsUpgraded() {
+        found.put(2, GivenSurveys::kafka23);
+        join(Candidacy.PREFERRED);
+        pass(60_000);
+        assertThat(store.takenOverFrom).isEmpty();
+        assertThat(findings()).containsExactly("broker-too-old");
+        assertThat(link.surveyed).as("once for each registration").containsExactly(1, 2, 3);
+
+        found.clear();
+        registered(broker(1), broker(2).withEpoch(200), broker(3));
+        assertThat(store.takenOverFrom).containsExactly(1);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aRightThatIsGrantedLaterIsNoticed() {
+        found.put(2, GivenSurveys::denying);
+        join(Candidacy.PREFERRED);
+        pass(60_000);
+        assertThat(store.takenOverFrom).isEmpty();
+        assertThat(link.surveyed).as("with back-off").hasSizeLessThan(20);
+
+        found.clear();
+        pass(BrokerSurveys.MAX_BACKOFF_MS);
+        assertThat(store.takenOverFrom).containsExactly(1);
+    }
+
+    @Test
+    void aNodeWithoutTheControlPlaneListenerStandsBack() {
+        found.put(2, broker -> with(kafka39(broker), BrokerSurvey.CONTROL_PLANE_LISTENER, "CONTROL"));
+        join(Candidacy.PREFERRED);
+        assertThat(store.takenOverFrom).isEmpty();
+        assertThat(findings()).containsExactly("listener-missing");
+
+        deliver(listeningOn(DATA, CONTROL));
+        assertThat(store.takenOverFrom).containsExactly(1);
+    }
+
+    @Test
+    void refusedSettingsAreShownAndDoNotPreventTheTakeover() {
+        found.put(2, broker -> withoutSettings(kafka39(broker)));
+        join(Candidacy.PREFERRED);
+        assertThat(store.takenOverFrom).containsExactly(1);
+        assertThat(findings()).containsExactly("settings-unknown");
+    }
+
+    @Test
+    void failingHeartbeatsAreShownUntilTheySucceed() {
+        join(Candidacy.ORDINARY);
+        winElection();
+        List.of(1, 2).forEach(id -> peers.connectionStates.put(id, PeerWatch.ConnectionState.FAILED));
+        pass(60_000);
+        assertThat(loop.status().active()).isFalse();
+        assertThat(findings()).containsExactly("broker-unreachable");
+
+        peers.connectionStates.clear();
+        pass(BrokerReachability.CHECK_MS);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void anElectionAfterADeathDoesNotWaitForSurveys() {
+        List.of(1, 2, 3).forEach(id -> slow.put(id, new CompletableFuture<>()));
+        join(Candidacy.ORDINARY);
+        peers.die(1, 101);
+        run();
+        assertThat(store.replacedControllers).containsExactly(1);
+    }
+
+    @Test
+    void anUnfitNodeRemovesADeadControllerAndLetsOthersGoFirst() {
+        found.put(2, broker -> with(kafka39(broker), BrokerSurvey.MIGRATION, "true"));
+        join(Candidacy.ORDINARY);
+        int before = store.elections;
+        peers.die(1, 101);
+        run();
+        assertThat(store.replacedControllers).isEmpty();
+        assertThat(store.removedControllers).containsExactly(1);
+
+        deliver(VACANT);
+        assertThat(store.elections).isEqualTo(before);
+        pass(BrokerReachability.HEAD_START_MS);
+        assertThat(store.elections).isEqualTo(before + 1);
+    }
+
+    @Test
+    void aControllerThatBecomesUnfitResignsOnceAndAgainWhenAnotherBrokerRegisters() {
+        join(Candidacy.ORDINARY);
+        winElection();
+        found.put(4, GivenSurveys::kafka23);
+        registered(broker(1), broker(4));
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).hasSize(1);
+
+        winElection();
+        pass(60_000);
+        assertThat(store.resignations).as("nobody else wanted it").hasSize(1);
+
+        registered(broker(1), broker(2), broker(4));
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).hasSize(2);
+    }
+
+    @Test
+    void aControllerResignsWhenItsRightIsRevoked() {
+        join(Candidacy.ORDINARY);
+        winElection();
+        found.put(2, GivenSurveys::denying);
+        link.refusing = Set.of(2);
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).hasSize(1);
+        assertThat(findings()).containsExactly("not-authorized");
+    }
+
+    @Test
+    void oneBrokerThatIsUnreachableOrDeniesForAMomentIsNoReasonToResign() {
+        join(Candidacy.ORDINARY);
+        winElection();
+        found.put(4, UnfitNodeTest::unreachable);
+        found.put(5, GivenSurveys::denying);
+        registered(broker(1), broker(4), broker(5));
+        pass(2 * BrokerReachability.CHECK_MS);
+        found.remove(5);
+        pass(60_000);
+        assertThat(store.resignations).isEmpty();
+    }
+
+    @Test
+    void aNodeThatIsOnlyABrokerReportsOldKafkaBesideIt() {
+        found.put(2, GivenSurveys::kafka28);
+        join(Candidacy.NEVER);
+        assertThat(findings()).containsExactly("too-old-for-broker-role");
+    }
+}

@@ -339,6 +339,18 @@ class BrokerConfigTest {
     }
 
     @Test
+    void onlyAControllerOnlyNodeAcceptsAProtocolVersionBelow3() {
+        String key = "inter.broker.protocol.version";
+        String roles = RegentConfigs.NODE_ROLES_CONFIG;
+
+        assertThat(with(key, "2.4", roles, "controller", "broker.id", "9").interBrokerProtocolVersion())
+                .isEqualTo("2.4");
+        assertThatThrownBy(() -> with(key, "2.3", roles, "controller", "broker.id", "9"))
+                .hasMessageContaining("between 2.4-IV0 and");
+        assertThatThrownBy(() -> with(key, "2.8")).hasMessageContainingAll("3.0-IV0", "broker role", "controller-only");
+    }
+
+    @Test
     void severalProblemsAreReportedTogether() {
         assertThatThrownBy(() -> with("num.io.threads", "x", "num.partitions", "0", "log.segment.bytes", "1"))
                 .hasMessageContaining("3 problems")

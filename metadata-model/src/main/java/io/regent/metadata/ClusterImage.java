@@ -193,6 +193,11 @@ public final class ClusterImage {
         return topicsByBroker.containsKey(brokerId);
     }
 
+    /** Whether every broker that has a replica is live. */
+    public boolean areAllHostsLive() {
+        return topicsByBroker.keySet().stream().allMatch(brokers::containsKey);
+    }
+
     /** The partition's assignment; {@link Assignment#NONE} where there is no such partition. */
     public Assignment assignment(PartitionId partition) {
         TopicImage topic = topics.get(partition.topic());
@@ -249,6 +254,11 @@ public final class ClusterImage {
     /** The content of {@code /feature}. */
     public ZnodeCopy<FinalizedFeatures> features() {
         return ledger.features();
+    }
+
+    /** The level of the inter-broker protocol that the controller keeps to. */
+    public ProtocolLevel protocol() {
+        return ledger.protocol();
     }
 
     /** Who may lead the partition besides, or despite, its ISR. */

@@ -14,6 +14,7 @@ import org.pcollections.PMap;
  * @param producerIds the last allocated block of producer ids, from {@code /latest_producer_id_block}
  * @param producerIdFloor the lowest producer id that may be allocated, whatever the znode contains
  * @param features the content of {@code /feature}
+ * @param protocol the level that the controller keeps to; it is derived from the brokers and not stored
  */
 record ClusterWideState(
         PMap<String, TopicDeletion> deletions,
@@ -21,37 +22,59 @@ record ClusterWideState(
         Map<String, String> brokerConfig,
         ZnodeCopy<ProducerIdBlock> producerIds,
         long producerIdFloor,
-        ZnodeCopy<FinalizedFeatures> features) {
+        ZnodeCopy<FinalizedFeatures> features,
+        ProtocolLevel protocol) {
 
     static final ClusterWideState EMPTY = new ClusterWideState(
-            HashTreePMap.empty(), RequestedReassignments.NONE, Map.of(), ZnodeCopy.absent(), 0, ZnodeCopy.absent());
+            HashTreePMap.empty(),
+            RequestedReassignments.NONE,
+            Map.of(),
+            ZnodeCopy.absent(),
+            0,
+            ZnodeCopy.absent(),
+            ProtocolLevel.NEWEST);
 
     ClusterWideState withDeletions(PMap<String, TopicDeletion> newDeletions) {
-        return new ClusterWideState(newDeletions, reassignments, brokerConfig, producerIds, producerIdFloor, features);
+        return new ClusterWideState(
+                newDeletions, reassignments, brokerConfig, producerIds, producerIdFloor, features, protocol);
     }
 
     ClusterWideState withReassignments(RequestedReassignments newReassignments) {
-        return new ClusterWideState(deletions, newReassignments, brokerConfig, producerIds, producerIdFloor, features);
+        return new ClusterWideState(
+                deletions, newReassignments, brokerConfig, producerIds, producerIdFloor, features, protocol);
     }
 
     ClusterWideState withBrokerConfig(Map<String, String> newConfig) {
         return new ClusterWideState(
-                deletions, reassignments, Map.copyOf(newConfig), producerIds, producerIdFloor, features);
+                deletions, reassignments, Map.copyOf(newConfig), producerIds, producerIdFloor, features, protocol);
     }
 
     ClusterWideState withProducerIds(ZnodeCopy<ProducerIdBlock> newProducerIds) {
         long last = newProducerIds.content().orElse(ProducerIdBlock.NONE).last();
-        return new ClusterWideState(deletions, reassignments, brokerConfig, newProducerIds, producerIdFloor, features)
+        return new ClusterWideState(
+                        deletions, reassignments, brokerConfig, newProducerIds, producerIdFloor, features, protocol)
                 .withProducerIdFloor(last == Long.MAX_VALUE ? last : last + 1);
     }
 
     /** The floor never falls: ids below it may be in use, even if the znode was removed. */
     ClusterWideState withProducerIdFloor(long floor) {
         return new ClusterWideState(
-                deletions, reassignments, brokerConfig, producerIds, Math.max(producerIdFloor, floor), features);
+                deletions,
+                reassignments,
+                brokerConfig,
+                producerIds,
+                Math.max(producerIdFloor, floor),
+                features,
+                protocol);
     }
 
     ClusterWideState withFeatures(ZnodeCopy<FinalizedFeatures> newFeatures) {
-        return new ClusterWideState(deletions, reassignments, brokerConfig, producerIds, producerIdFloor, newFeatures);
+        return new ClusterWideState(
+                deletions, reassignments, brokerConfig, producerIds, producerIdFloor, newFeatures, protocol);
+    }
+
+    ClusterWideState withProtocol(ProtocolLevel newProtocol) {
+        return new ClusterWideState(
+                deletions, reassignments, brokerConfig, producerIds, producerIdFloor, features, newProtocol);
     }
 }

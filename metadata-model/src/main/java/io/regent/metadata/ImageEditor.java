@@ -146,7 +146,7 @@ public final class ImageEditor {
     /** Adds or replaces a topic; all of its partitions count as touched. */
     public ImageEditor putTopic(TopicImage topic) {
         Optional<TopicImage> before = takeOut(topic.name());
-        if (before.filter(same -> same.id().equals(topic.id())).isEmpty()) {
+        if (before.filter(same -> same.identity().equals(topic.identity())).isEmpty()) {
             forgetTopicState(topic.name());
         }
         topics = topics.plus(topic.name(), topic);
@@ -202,6 +202,13 @@ public final class ImageEditor {
         edited.topic = edited.topic.withId(edited.topic.version(), id);
         edited.assignmentsChanged = true;
         touched(name);
+        return this;
+    }
+
+    /** See {@link TopicImage#withProvisionalId}. Nothing is written or announced, so the topic does not count as touched. */
+    public ImageEditor setProvisionalId(String name, TopicId id) {
+        OpenTopic edited = open(name);
+        edited.topic = edited.topic.withProvisionalId(id);
         return this;
     }
 
@@ -388,6 +395,12 @@ public final class ImageEditor {
     /** Replaces the content of {@code /feature}. */
     public ImageEditor setFeatures(ZnodeCopy<FinalizedFeatures> features) {
         ledger = ledger.withFeatures(features);
+        return this;
+    }
+
+    /** Sets the level of the inter-broker protocol that the controller keeps to. */
+    public ImageEditor setProtocol(ProtocolLevel protocol) {
+        ledger = ledger.withProtocol(protocol);
         return this;
     }
 

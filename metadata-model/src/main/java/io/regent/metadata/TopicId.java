@@ -10,7 +10,7 @@ import java.util.Base64;
  */
 public record TopicId(long mostSignificantBits, long leastSignificantBits) implements Comparable<TopicId> {
 
-    /** Stands for no id: a topic from before Kafka 2.8 that has not got one yet. */
+    /** Stands for no id: topics have none below {@code inter.broker.protocol.version} 2.8. */
     public static final TopicId NONE = new TopicId(0L, 0L);
 
     private static final int BYTES = 16;

@@ -15,6 +15,7 @@ public final class TopicImage {
 
     private final String name;
     private final TopicId id;
+    private final TopicId identity;
     private final Map<String, String> config;
     private final int version;
     private final Assignment[] assignments;
@@ -25,12 +26,14 @@ public final class TopicImage {
     private TopicImage(
             String name,
             TopicId id,
+            TopicId identity,
             Map<String, String> config,
             int version,
             Assignment[] assignments,
             PartitionState[] states) {
         this.name = name;
         this.id = id;
+        this.identity = identity;
         this.config = config;
         this.version = version;
         this.assignments = assignments;
@@ -57,7 +60,7 @@ public final class TopicImage {
             throw new IllegalArgumentException(
                     name + " has " + assignments.length + " assignments and " + states.length + " states");
         }
-        return new TopicImage(name, id, Map.copyOf(config), version, assignments, states);
+        return new TopicImage(name, id, id, Map.copyOf(config), version, assignments, states);
     }
 
     /**
@@ -82,6 +85,19 @@ public final class TopicImage {
     /** The topic's id, or {@link TopicId#NONE}. */
     public TopicId id() {
         return id;
+    }
+
+    /** What distinguishes the topic from others of its name: its id, else its provisional id, else {@link TopicId#NONE}. */
+    public TopicId identity() {
+        return identity;
+    }
+
+    /**
+     * The topic with an id that exists in this node's memory only, and is neither stored nor sent. It becomes the topic's id when the
+     * cluster starts to use ids. A topic that has an id stays as it is.
+     */
+    public TopicImage withProvisionalId(TopicId provisional) {
+        return id.isPresent() ? this : new TopicImage(name, id, provisional, config, version, assignments, states);
     }
 
     /** The overrides of the topic's configuration. */
@@ -157,19 +173,19 @@ public final class TopicImage {
     }
 
     TopicImage withStates(PartitionState[] newStates) {
-        return new TopicImage(name, id, config, version, assignments, newStates);
+        return new TopicImage(name, id, identity, config, version, assignments, newStates);
     }
 
     TopicImage withAssignments(int newVersion, Assignment[] newAssignments, PartitionState[] newStates) {
-        return new TopicImage(name, id, config, newVersion, newAssignments, newStates);
+        return new TopicImage(name, id, identity, config, newVersion, newAssignments, newStates);
     }
 
     TopicImage withId(int newVersion, TopicId newId) {
-        return new TopicImage(name, newId, config, newVersion, assignments, states);
+        return new TopicImage(name, newId, newId, config, newVersion, assignments, states);
     }
 
     TopicImage withConfig(Map<String, String> newConfig) {
-        return new TopicImage(name, id, Map.copyOf(newConfig), version, assignments, states);
+        return new TopicImage(name, id, identity, Map.copyOf(newConfig), version, assignments, states);
     }
 
     Assignment[] copyAssignments(int length) {
@@ -190,6 +206,7 @@ public final class TopicImage {
                 || (other instanceof TopicImage that
                         && name.equals(that.name)
                         && id.equals(that.id)
+                        && identity.equals(that.identity)
                         && version == that.version
                         && config.equals(that.config)
                         && Arrays.equals(assignments, that.assignments)

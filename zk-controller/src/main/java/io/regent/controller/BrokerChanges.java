@@ -47,6 +47,7 @@ record BrokerChanges(ControllerSettings settings, Term term) {
         if (!arrived.isEmpty()) {
             restarts.handle(builder, builder.image());
             builder.queryUnknownSettings(arrived);
+            new ClusterProtocol(settings, term).brokersArrived(builder, now, arrived);
         }
         new PartitionStateDecider(builder, settings, restarts).decideAllOf(changedBrokers);
         TopicDeletions.brokersGone(builder, now);

@@ -34,6 +34,7 @@ public final class Controller {
     private final ConfigUpdates configUpdates;
     private final ProducerIdBlocks producerIds;
     private final Features features;
+    private final ClusterProtocol protocol;
     private final QueryResponses queryResponses;
 
     /** @param term under whose controller epoch it decides */
@@ -58,7 +59,8 @@ public final class Controller {
         this.controlledShutdown = new ControlledShutdown(term);
         this.configUpdates = new ConfigUpdates(settings, term);
         this.producerIds = new ProducerIdBlocks(term, unregistered);
-        this.features = new Features(settings, term);
+        this.features = new Features(term);
+        this.protocol = new ClusterProtocol(settings, term);
         this.queryResponses = new QueryResponses(settings, term);
     }
 
@@ -84,6 +86,7 @@ public final class Controller {
             case Event.BrokerConfigObserved config -> configUpdates.brokerObserved(now, config);
             case Event.ProducerIdsObserved ids -> producerIds.observed(now, ids);
             case Event.FeaturesObserved observed -> features.observed(now, observed);
+            case Event.ProtocolObserved observed -> protocol.observed(now, observed);
             case Event.LogEndsReceived responded -> queryResponses.logEnds(now, responded);
             case Event.SettingsReceived responded -> queryResponses.settings(now, responded);
             case Event.ComparisonsTimedOut timedOut -> queryResponses.timedOut(now, timedOut);

@@ -1,6 +1,6 @@
 package io.regent.controller;
 
-import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.ProtocolLevel;
 
 /**
  * The controller's settings in a node's own configuration. Immutable.
@@ -11,7 +11,7 @@ import io.regent.metadata.FinalizedFeatures;
  * @param topicDeletion {@code delete.topic.enable}
  * @param imbalancePercentage {@code leader.imbalance.per.broker.percentage}: above it, an automatic preferred election
  *     moves leaders back
- * @param features what {@code /feature} holds under {@code inter.broker.protocol.version} where no feature is finalized
+ * @param protocol that of {@code inter.broker.protocol.version}: the highest that the controller uses, whatever the brokers have
  * @param recoveryTimeoutMs {@code regent.leader.recovery.timeout.ms}: how long an election by the longest log waits for a replica
  */
 public record ControllerSettings(
@@ -20,7 +20,7 @@ public record ControllerSettings(
         short defaultReplicationFactor,
         boolean topicDeletion,
         int imbalancePercentage,
-        FinalizedFeatures features,
+        ProtocolLevel protocol,
         long recoveryTimeoutMs) {
 
     /** Long enough for a broker to restart, and for the session of a Kafka broker to end before that. */
@@ -33,18 +33,18 @@ public record ControllerSettings(
             short defaultReplicationFactor,
             boolean topicDeletion,
             int imbalancePercentage,
-            FinalizedFeatures features) {
+            ProtocolLevel protocol) {
         this(
                 uncleanElection,
                 defaultPartitions,
                 defaultReplicationFactor,
                 topicDeletion,
                 imbalancePercentage,
-                features,
+                protocol,
                 DEFAULT_RECOVERY_TIMEOUT_MS);
     }
 
     /** Kafka's own defaults. */
-    public static final ControllerSettings DEFAULTS = new ControllerSettings(
-            false, 1, (short) 1, true, 10, FinalizedFeatures.none(FinalizedFeatures.CURRENT_FORMAT, true));
+    public static final ControllerSettings DEFAULTS =
+            new ControllerSettings(false, 1, (short) 1, true, 10, ProtocolLevel.NEWEST);
 }

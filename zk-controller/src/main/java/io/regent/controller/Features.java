@@ -4,19 +4,17 @@ import io.regent.controller.decision.Decision;
 import io.regent.controller.event.Event;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.ZnodeCopy;
 import java.util.Optional;
 
 /**
  * Sets {@code /feature} up as each controller of Kafka does when it is elected (KIP-584): enabled from
- * {@code inter.broker.protocol.version} 2.7 on, disabled and without features below. Finalized features stay where
- * versioning was enabled already. An invalid znode is left alone until it is repaired. Pure.
+ * {@code inter.broker.protocol.version} 2.7 on, disabled and without features below. It is not created below 2.7, since the releases before
+ * that do not have it. Finalized features stay where versioning was enabled already. An invalid znode is left alone until it is repaired.
+ * Pure.
  */
-record Features(ControllerSettings settings, Term term) {
-
-    static void settleLoaded(DecisionBuilder builder, ClusterImage loaded, ControllerSettings settings) {
-        setUp(builder, loaded.features(), settings);
-    }
+record Features(Term term) {
 
     /** The znode was read after a change. There is something to do only when it has just been repaired. */
     Decision observed(ClusterImage now, Event.FeaturesObserved event) {
@@ -28,17 +26,16 @@ record Features(ControllerSettings settings, Term term) {
         DecisionBuilder builder =
                 new DecisionBuilder(now.edit().setFeatures(event.features()).image(), term);
         if (known.isUnreadable()) {
-            setUp(builder, event.features(), settings);
+            setUp(builder, event.features(), now.protocol());
         }
         return builder.build();
     }
 
-    private static void setUp(
-            DecisionBuilder builder, ZnodeCopy<FinalizedFeatures> found, ControllerSettings settings) {
-        if (found.isUnreadable()) {
+    static void setUp(DecisionBuilder builder, ZnodeCopy<FinalizedFeatures> found, ProtocolLevel level) {
+        FinalizedFeatures none = level.features();
+        if (found.isUnreadable() || (!found.exists() && !none.enabled())) {
             return;
         }
-        FinalizedFeatures none = settings.features();
         FinalizedFeatures wanted = found.content()
                 .filter(features -> features.enabled() && none.enabled())
                 .map(features -> new FinalizedFeatures(none.format(), true, features.levels()))

@@ -209,7 +209,10 @@ final class LongestLogElection {
 
     private LeaderElection.Result result(int winner) {
         if (entitled.isEmpty()) {
-            return new LeaderElection.Result(winner, Replicas.of(winner), LeaderRecovery.RECOVERING, Reason.UNCLEAN);
+            LeaderRecovery recovery = builder.edit().base().protocol().hasLeaderRecovery()
+                    ? LeaderRecovery.RECOVERING
+                    : LeaderRecovery.RECOVERED;
+            return new LeaderElection.Result(winner, Replicas.of(winner), recovery, Reason.UNCLEAN);
         }
         Reason reason = complete.contains(winner) ? Reason.ELIGIBLE_REPLICA : Reason.LONGEST_LOG;
         return new LeaderElection.Result(winner, Replicas.of(winner), state.recovery(), reason);

@@ -128,7 +128,7 @@ record PartitionCreation(Term term) {
             all.add(topic.assignment(number));
         }
         added.forEach(replicas -> all.add(Assignment.of(replicas)));
-        byte[] znode = TopicZnode.encode(topic.id(), all.toArray(Assignment[]::new));
+        byte[] znode = TopicZnode.encode(topic.identity(), all.toArray(Assignment[]::new));
         return znode.length > WriteLimits.MAX_ZNODE_BYTES ? tooMany(all.size()) : Outcome.OK;
     }
 

@@ -5,7 +5,6 @@ import io.regent.controller.event.Event;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 
 /**
@@ -15,11 +14,11 @@ import io.regent.metadata.TopicImage;
 record Takeover(ControllerSettings settings, Term term, MisplacedReplicas misplacement) {
 
     Decision begin(Event.ClusterLoaded event) {
-        ClusterImage loaded = event.history().addTo(event.loaded());
+        ClusterImage loaded =
+                new ClusterProtocol(settings, term).atTakeover(event.history().addTo(event.loaded()), event);
         DecisionBuilder builder = new DecisionBuilder(loaded, term);
         TopicDeletions.settleLoaded(builder, loaded, settings);
-        event.newIds().forEach((name, id) -> giveId(builder, name, id));
-        Features.settleLoaded(builder, loaded, settings);
+        ClusterProtocol.settleLoaded(builder, loaded);
         event.history().removeOutdated(builder.edit(), loaded);
         Restarts restarts = Restarts.atTakeover(loaded, event.history().stateZxids());
         restarts.handle(builder, builder.image());
@@ -31,13 +30,6 @@ record Takeover(ControllerSettings settings, Term term, MisplacedReplicas mispla
             begun.topic(name).ifPresent(topic -> decide(builder, decider, begun, topic));
         }
         return builder.buildFirst();
-    }
-
-    /** A topic from before Kafka 2.8, or one that an older tool has written since (KIP-516). */
-    private static void giveId(DecisionBuilder builder, String topic, TopicId id) {
-        if (builder.edit().hasTopic(topic) && !builder.edit().isBeingDeleted(topic)) {
-            builder.edit().setTopicId(topic, id);
-        }
     }
 
     private void decide(DecisionBuilder builder, PartitionStateDecider decider, ClusterImage begun, TopicImage topic) {

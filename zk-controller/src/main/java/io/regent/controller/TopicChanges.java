@@ -21,7 +21,7 @@ import java.util.Optional;
  * term's own writes. So a znode with the same topic id was written by another client only if its version is higher than the
  * image's. That a topic is gone, or has another id, counts only if the topic of the reading before is the one in the image. An
  * unknown topic whose name is still being deleted may be the deleted one, unless its id differs; the store sends it again
- * after the deletion.
+ * after the deletion. For a topic without an id, its provisional id is compared.
  */
 record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas misplacement) {
 
@@ -63,7 +63,7 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
         if (known.isEmpty()) {
             return seen.found().isEmpty() || mayBeDeleted(now, seen.found().get()) ? Kind.NONE : Kind.CREATED;
         }
-        TopicId id = known.get().id();
+        TopicId id = known.get().identity();
         boolean wasKnownOne = seen.idBefore().isPresent() && seen.idBefore().equals(id);
         if (seen.found().isEmpty()) {
             // A topic with an invalid znode has no id to compare.
@@ -74,7 +74,8 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
         }
         TopicImage found = seen.found().get();
         boolean isNewer = found.version() > known.get().version();
-        if (found.id().equals(id) || (!found.id().isPresent() && isNewer)) {
+        boolean hasLostId = known.get().id().isPresent() && !found.id().isPresent() && isNewer;
+        if (found.id().equals(id) || (id.isPresent() && seen.newId().equals(id)) || hasLostId) {
             return isNewer ? Kind.REWRITTEN : Kind.NONE;
         }
         return wasKnownOne ? Kind.REPLACED : Kind.NONE;
@@ -91,7 +92,7 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
 
     private static void learn(ImageEditor image, ClusterImage now, ObservedTopic seen) {
         switch (kind(now, seen)) {
-            case CREATED, REPLACED -> image.putTopic(seen.found().orElseThrow());
+            case CREATED, REPLACED -> image.putTopic(seen.found().orElseThrow().withProvisionalId(seen.newId()));
             case REWRITTEN ->
                 image.putTopic(merged(now.topic(seen.name()).orElseThrow(), seen, now.isBeingDeleted(seen.name())));
             case GONE -> image.removeTopic(seen.name());
@@ -104,7 +105,9 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
             case CREATED, REPLACED -> {
                 TopicImage found = seen.found().orElseThrow();
                 builder.edit().removeClaims(found.name());
-                if (!found.id().isPresent() && !seen.isUnreadable()) {
+                if (!found.id().isPresent()
+                        && !seen.isUnreadable()
+                        && now.protocol().hasTopicIds()) {
                     builder.edit().setTopicId(found.name(), seen.newId());
                 }
                 decideAll(builder, decider, now, found);
@@ -151,7 +154,8 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
                         ? known.assignment(number)
                         : found.assignment(number));
         Arrays.setAll(states, known::state);
-        return TopicImage.of(known.name(), known.id(), found.config(), found.version(), assignments, states);
+        return TopicImage.of(known.name(), known.id(), found.config(), found.version(), assignments, states)
+                .withProvisionalId(known.identity());
     }
 
     private static boolean isSame(TopicImage one, TopicImage other) {

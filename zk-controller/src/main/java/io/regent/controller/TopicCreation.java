@@ -46,7 +46,7 @@ record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregis
                 create(builder, now, topic, plan.assignments());
                 names.add(topic.name());
             }
-            results.add(result(topic, plan, request.validateOnly()));
+            results.add(result(now, topic, plan, request.validateOnly()));
         }
         return builder.build(new ControllerResponse.TopicsCreated(results));
     }
@@ -62,14 +62,19 @@ record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregis
         }
     }
 
-    private static ControllerResponse.CreatedTopic result(NewTopic topic, Plan plan, boolean validateOnly) {
+    private static ControllerResponse.CreatedTopic result(
+            ClusterImage now, NewTopic topic, Plan plan, boolean validateOnly) {
         boolean created = plan.outcome().isOk() && !validateOnly;
         return new ControllerResponse.CreatedTopic(
                 topic.name(),
                 plan.outcome(),
-                created ? topic.random().id() : TopicId.NONE,
+                created ? storedId(now, topic) : TopicId.NONE,
                 plan.assignments(),
                 plan.outcome().isOk() ? topic.config() : Map.of());
+    }
+
+    private static TopicId storedId(ClusterImage now, NewTopic topic) {
+        return now.protocol().hasTopicIds() ? topic.random().id() : TopicId.NONE;
     }
 
     private static Plan repeatedInRequest(NewTopic topic) {
@@ -190,12 +195,13 @@ record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregis
         Arrays.fill(none, PartitionState.NONE);
         builder.edit()
                 .putTopic(TopicImage.of(
-                        topic.name(),
-                        topic.random().id(),
-                        topic.config(),
-                        0,
-                        assignments.toArray(Assignment[]::new),
-                        none));
+                                topic.name(),
+                                storedId(now, topic),
+                                topic.config(),
+                                0,
+                                assignments.toArray(Assignment[]::new),
+                                none)
+                        .withProvisionalId(topic.random().id()));
         for (int number = 0; number < assignments.size(); number++) {
             PartitionId partition = new PartitionId(topic.name(), number);
             LeaderElection.first(assignments.get(number).replicas(), id -> now.isReplicaEligible(id, partition))

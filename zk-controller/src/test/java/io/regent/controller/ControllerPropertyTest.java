@@ -132,7 +132,7 @@ class ControllerPropertyTest {
 
         private void takeOver() {
             ControllerSettings settings =
-                    new ControllerSettings(unclean, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.features());
+                    new ControllerSettings(unclean, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.protocol());
             controller = new Controller(settings, new Term(1, ++terms, terms));
             outstanding = new Outstanding();
             step(zooKeeper.takeover(observed()));

@@ -12,6 +12,8 @@ import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProducerIdBlock;
+import io.regent.metadata.ProtocolLevel;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.TopicId;
@@ -71,7 +73,7 @@ final class GivenCluster {
                         (short) words.number("rf", 1),
                         !words.contains("no-deletion"),
                         words.number("imbalance", 10),
-                        FinalizedFeatures.none(words.number("format", 2), !words.contains("no-features")));
+                        words.has("protocol") ? protocol(words.text("protocol")).orElseThrow() : ProtocolLevel.NEWEST);
             default -> {
                 PartitionId partition = Words.partition(words.first());
                 topics.putIfAbsent(partition.topic(), Map.of());
@@ -87,7 +89,9 @@ final class GivenCluster {
         int id = Integer.parseInt(words.second());
         long epoch = words.number("epoch", 10 + id);
         Optional<String> rack = words.has("rack") ? Optional.of(words.text("rack")) : Optional.empty();
-        brokers.add(broker(id, epoch, rack, words.contains("writes-isr") ? FORMAT_BEFORE_27 : FORMAT));
+        BrokerRegistration broker = broker(id, epoch, rack, words.contains("writes-isr") ? FORMAT_BEFORE_27 : FORMAT);
+        brokers.add(
+                words.contains("regent") ? broker.withMark(new RegistrationMark(RegistrationMark.UNCLEAN)) : broker);
         handled.put(id, new KnownBrokers.Entry(epoch, words.number("minIsr", KnownBrokers.UNKNOWN_MIN_ISR)));
     }
 
@@ -107,6 +111,14 @@ final class GivenCluster {
                     new KnownBrokers.Entry(Long.parseLong(parts[1]), KnownBrokers.UNKNOWN_MIN_ISR));
         }
         return entries;
+    }
+
+    /** {@code 2.8}, or {@code unknown}. */
+    static Optional<ProtocolLevel> protocol(String word) {
+        String[] parts = word.split("\\.", 2);
+        return word.equals("unknown")
+                ? Optional.empty()
+                : Optional.of(ProtocolLevel.of(Integer.parseInt(parts[0]), Integer.parseInt(parts[1])));
     }
 
     /** The last allocated block: {@code last=1999 version=2}, {@code absent} or {@code garbage version=3}. */

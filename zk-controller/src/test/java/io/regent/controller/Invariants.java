@@ -122,7 +122,11 @@ final class Invariants {
             assertThat(uncleanAllowed)
                     .as("unclean election allowed when %s", election)
                     .isTrue();
-            assertThat(is.recovery()).isEqualTo(LeaderRecovery.RECOVERING);
+            assertThat(is.recovery())
+                    .isEqualTo(
+                            before.protocol().hasLeaderRecovery()
+                                    ? LeaderRecovery.RECOVERING
+                                    : LeaderRecovery.RECOVERED);
         }
     }
 }

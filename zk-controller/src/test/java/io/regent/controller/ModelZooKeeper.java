@@ -16,6 +16,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProducerIdBlock;
+import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicImage;
@@ -127,7 +128,9 @@ final class ModelZooKeeper {
     void rewrite(Event.ObservedTopic topic) {
         String path = TopicZnode.path(topic.name());
         boolean isAnother = topic.found()
-                .filter(found -> !found.id().isPresent() || found.id().equals(topic.idBefore()))
+                .filter(found -> found.id().isPresent()
+                        ? found.id().equals(topic.idBefore())
+                        : found.version() > 0 || topic.newId().equals(topic.idBefore()))
                 .isEmpty();
         if (isAnother) {
             nodes.keySet().removeIf(each -> each.equals(path) || each.startsWith(path + "/"));
@@ -311,7 +314,7 @@ final class ModelZooKeeper {
         register(brokers.brokers());
         ClusterImage loaded =
                 load(brokers.brokers()).edit().setSuspected(brokers.suspected()).image();
-        return new Event.ClusterLoaded(loaded, new TreeMap<>(), history(loaded));
+        return new Event.ClusterLoaded(loaded, new TreeMap<>(), history(loaded), Optional.of(ProtocolLevel.NEWEST));
     }
 
     /** What a new controller would load besides this image. */

@@ -185,6 +185,11 @@ final class Scenario {
                 assertThat(image.topic(words.second()).orElseThrow().id())
                         .isEqualTo(GivenCluster.topicId(
                                 words.second(), words.rest().get(1)));
+            case "answered-id" ->
+                assertThat(((ControllerResponse.TopicsCreated) response.orElseThrow()).topics())
+                        .extracting(ControllerResponse.CreatedTopic::id)
+                        .containsExactly(GivenCluster.topicId(
+                                words.second(), words.rest().get(1)));
             case "topics" -> assertThat(image.topicNames()).isEqualTo(words.rest());
             case "deleting" -> assertThat(image.deletions().keySet()).containsExactlyElementsOf(words.rest());
             default -> expectState(words);
@@ -252,7 +257,14 @@ final class Scenario {
 
     private Event event(Words words) {
         return switch (words.first()) {
-            case "elected" -> new Event.ClusterLoaded(image, idsForTopicsWithoutOne(), zooKeeper.history(image));
+            case "elected" ->
+                new Event.ClusterLoaded(
+                        image,
+                        idsForTopicsWithoutOne(),
+                        zooKeeper.history(image),
+                        GivenCluster.protocol(words.has("protocol") ? words.text("protocol") : "3.9"));
+            case "protocol" ->
+                new Event.ProtocolObserved(GivenCluster.protocol(words.second()).orElseThrow());
             case "takeover" -> takeover(words);
             case "log-ends" -> logEnds(words);
             case "settings" ->
@@ -343,7 +355,9 @@ final class Scenario {
             found = Optional.of(TopicImage.of(name, id, Map.of(), words.number("version", 0), assignments, states));
         }
         TopicId before = GivenCluster.topicId(name, words.has("before") ? words.text("before") : "same");
-        TopicId proposed = GivenCluster.topicId(name, words.contains("garbage") ? "none" : "new");
+        TopicId proposed = GivenCluster.topicId(
+                name,
+                words.contains("garbage") ? "none" : words.has("provisional") ? words.text("provisional") : "new");
         return new Event.ObservedTopic(name, before, found, proposed);
     }
 

@@ -26,7 +26,7 @@ import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
-import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.ProtocolLevel;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -96,7 +96,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 (short) config.defaultReplicationFactor(),
                 config.deleteTopicEnable(),
                 config.leaderImbalancePerBrokerPercentage(),
-                features(MetadataVersion.fromVersionString(config.interBrokerProtocolVersion())),
+                protocolLevel(config),
                 config.getLong(RegentConfigs.LEADER_RECOVERY_TIMEOUT_MS_CONFIG));
         NodeSettings settings = new NodeSettings(
                 self.id(),
@@ -140,12 +140,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 interBroker);
     }
 
-    /** As Kafka's brokers of this version set {@code /feature} up; below 2.7 they know nothing of features. */
-    private static FinalizedFeatures features(MetadataVersion version) {
-        int format = version.isAtLeast(MetadataVersion.IBP_3_3_IV0)
-                ? FinalizedFeatures.CURRENT_FORMAT
-                : FinalizedFeatures.FIRST_FORMAT;
-        return FinalizedFeatures.none(format, version.isFeatureVersioningSupported());
+    private static ProtocolLevel protocolLevel(BrokerConfig config) {
+        String[] release = MetadataVersion.fromVersionString(config.interBrokerProtocolVersion())
+                .shortVersion()
+                .split("\\.", -1);
+        return ProtocolLevel.of(Integer.parseInt(release[0]), Integer.parseInt(release[1]));
     }
 
     private static Node node(BrokerRegistration registration, ListenerName listener) {

@@ -30,6 +30,7 @@ public final class ConfigChecks {
     private static final List<String> PLUGINS_WITHOUT_EFFECT_HERE =
             List.of(SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG);
 
+    private static final MetadataVersion OLDEST_CONTROLLED = MetadataVersion.IBP_2_4_IV0;
     private static final MetadataVersion OLDEST_PEER = MetadataVersion.IBP_3_0_IV0;
     private static final MetadataVersion NEWEST_PEER = MetadataVersion.IBP_3_9_IV0;
     private static final long CLEANER_MIN_BUFFER_BYTES_PER_THREAD = 1024 * 1024;
@@ -82,12 +83,16 @@ public final class ConfigChecks {
                         + " cannot become the controller");
         String version = config.getString(ReplicationConfigs.INTER_BROKER_PROTOCOL_VERSION_CONFIG);
         MetadataVersion parsed = MetadataVersion.fromVersionString(version);
+        MetadataVersion oldest = config.hasBrokerRole() ? OLDEST_PEER : OLDEST_CONTROLLED;
+        String remedy = config.hasBrokerRole() && parsed.isLessThan(OLDEST_PEER)
+                ? " on a node with the broker role; a controller-only node works from " + OLDEST_CONTROLLED + " on"
+                : "";
         require(
-                parsed.isAtLeast(OLDEST_PEER) && !NEWEST_PEER.isLessThan(parsed),
+                parsed.isAtLeast(oldest) && !NEWEST_PEER.isLessThan(parsed),
                 problems,
                 ReplicationConfigs.INTER_BROKER_PROTOCOL_VERSION_CONFIG,
                 version,
-                "it must be between " + OLDEST_PEER + " and " + NEWEST_PEER);
+                "it must be between " + oldest + " and " + NEWEST_PEER + remedy);
     }
 
     private static void checkBrokerId(BrokerConfig config, List<String> problems) {

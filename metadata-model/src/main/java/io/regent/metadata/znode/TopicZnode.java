@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * {@code /brokers/topics/TOPIC}: a topic's id and replica assignments. Version 3 is written; 1 (partitions only) and 2
- * (without an id) are read.
+ * {@code /brokers/topics/TOPIC}: a topic's id and replica assignments. Version 3 is written, or 2 for a topic without
+ * an id, as by Kafka before 2.8. Version 1 (partitions only) is read too.
  *
  * <p>Partitions are written in the order of their numbers. Kafka writes them in the order of a hash table, and no reader
  * depends on it.
@@ -30,6 +30,7 @@ public final class TopicZnode {
     static final int MAX_PARTITIONS = 1_000_000;
 
     private static final int FORMAT_VERSION = 3;
+    private static final int FORMAT_VERSION_WITHOUT_ID = 2;
 
     private static final int USUAL_PARTITIONS = 16;
 
@@ -64,7 +65,7 @@ public final class TopicZnode {
             }
             write(json, "adding_replicas", assignments, Assignment::adding);
             write(json, "removing_replicas", assignments, Assignment::removing);
-            json.writeNumberField("version", FORMAT_VERSION);
+            json.writeNumberField("version", id.isPresent() ? FORMAT_VERSION : FORMAT_VERSION_WITHOUT_ID);
         });
     }
 

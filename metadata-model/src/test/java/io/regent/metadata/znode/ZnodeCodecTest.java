@@ -105,6 +105,13 @@ class ZnodeCodecTest {
     }
 
     @Test
+    void aTopicWithoutAnIdIsWrittenInVersion2() {
+        assertThat(TopicZnode.encode(TopicId.NONE, new Assignment[] {Assignment.of(Replicas.of(1))}))
+                .isEqualTo(bytes(
+                        "{\"partitions\":{\"0\":[1]},\"adding_replicas\":{},\"removing_replicas\":{},\"version\":2}"));
+    }
+
+    @Test
     void aPartitionNumberThatIsLeftOutHasNoAssignment() throws BadZnodeException {
         TopicZnode.Content topic =
                 TopicZnode.decode("t", bytes("{\"version\":2,\"partitions\":{\"2\":[2],\"0\":[1]}}"));

@@ -1,6 +1,7 @@
 package io.regent.controller.decision;
 
 import io.regent.controller.event.ReadZnode;
+import io.regent.metadata.TopicId;
 
 /**
  * One change of ZooKeeper. A commit's writes become one multi that opens with the check of the controller epoch.
@@ -25,8 +26,16 @@ public sealed interface Write {
     /** An expected version that every znode has. */
     int ANY_VERSION = -1;
 
-    /** Creates a persistent znode that is not there. */
-    record Create(String path, byte[] data) implements Write {
+    /**
+     * Creates a persistent znode that is not there.
+     *
+     * @param provisionalId of the topic, if this is the znode of one without an id; else {@link TopicId#NONE}
+     */
+    record Create(String path, byte[] data, TopicId provisionalId) implements Write {
+        public Create(String path, byte[] data) {
+            this(path, data, TopicId.NONE);
+        }
+
         @Override
         public int sizeBytes() {
             return OVERHEAD_BYTES + path.length() + data.length;

@@ -7,6 +7,7 @@ import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.RequestedReassignments;
+import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.ConfigZnode;
@@ -38,7 +39,8 @@ public final class ZnodeChanges {
         if (before.isEmpty()) {
             // A configuration may have been left behind by a topic of this name, or set in advance.
             writes.add(new Write.Put(ConfigZnode.topicPath(name), ConfigZnode.encode(after.config())));
-            writes.add(new Write.Create(TopicZnode.path(name), encode(after)));
+            TopicId provisionalId = after.id().isPresent() ? TopicId.NONE : after.identity();
+            writes.add(new Write.Create(TopicZnode.path(name), encode(after), provisionalId));
             writes.add(new Write.Create(PartitionStateZnode.partitionsPath(name), new byte[0]));
         } else {
             if (before.get().version() != after.version()) {

@@ -11,6 +11,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProducerIdBlock;
+import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.TopicId;
@@ -35,14 +36,19 @@ public sealed interface Event {
      * A term began, with the cluster as ZooKeeper holds it. Always the first event of a term, and the only one that
      * replaces the image.
      *
-     * @param newIds an id, chosen at the edge, for each topic that lacks one
+     * @param newIds a provisional id, chosen at the edge, for each topic that lacks an id
+     * @param protocol the lowest of the live brokers; empty unless each has reported its own
      */
-    record ClusterLoaded(ClusterImage loaded, SortedMap<String, TopicId> newIds, StoredHistory history)
+    record ClusterLoaded(
+            ClusterImage loaded,
+            SortedMap<String, TopicId> newIds,
+            StoredHistory history,
+            Optional<ProtocolLevel> protocol)
             implements Event {
 
-        /** The beginning of a term that knows nothing of earlier ones. */
+        /** The beginning of a term that knows nothing of earlier ones, with brokers of the newest version. */
         public ClusterLoaded(ClusterImage loaded, SortedMap<String, TopicId> newIds) {
-            this(loaded, newIds, StoredHistory.NONE);
+            this(loaded, newIds, StoredHistory.NONE, Optional.of(ProtocolLevel.NEWEST));
         }
 
         /** The same, when all topics have ids. */
@@ -112,12 +118,12 @@ public sealed interface Event {
     /**
      * A topic's znode as it was read.
      *
-     * @param idBefore the id that the znode of this name had at the reading before; {@link TopicId#NONE} when there was
-     *     no such znode, or it had none
+     * @param idBefore the id, or else the provisional id, that the znode of this name had at the reading before; {@link TopicId#NONE}
+     *     when there was no valid znode
      * @param found the topic as its znode and its configuration hold it, without states of partitions; empty when it is
      *     gone
-     * @param newId an id, chosen at the edge, for a topic that has none; else {@link TopicId#NONE}, as where the znode is
-     *     invalid and must not be written
+     * @param newId a provisional id, chosen at the edge, for a topic that has no id: the same at each reading of the same znode. Else
+     *     {@link TopicId#NONE}, as where the znode is invalid and must not be written
      */
     record ObservedTopic(String name, TopicId idBefore, Optional<TopicImage> found, TopicId newId) {
         /** Whether there is a znode, but an invalid one. */
@@ -250,6 +256,9 @@ public sealed interface Event {
 
     /** What {@code /feature} holds. */
     record FeaturesObserved(ZnodeCopy<FinalizedFeatures> features) implements Event {}
+
+    /** Each live broker has reported its {@code inter.broker.protocol.version}. Repeated after each change of the live brokers. */
+    record ProtocolObserved(ProtocolLevel lowest) implements Event {}
 
     /** The waits of log comparisons that began at this tick or before are over. See {@link FollowUps#timeoutTick}. */
     record ComparisonsTimedOut(long tick) implements Event {}

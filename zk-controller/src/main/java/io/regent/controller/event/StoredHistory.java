@@ -78,7 +78,10 @@ public record StoredHistory(
             LeaderClaimsZnode.Content content,
             LeaderClaimsZnode.Entry entry) {
         PartitionState state = image.state(new PartitionId(group.topic(), entry.partition()));
-        return image.topic(group.topic()).map(TopicImage::id).equals(Optional.of(content.topicId()))
+        // The topic may have got its id since. A later topic of this name has states of another controller epoch.
+        boolean mayBeSameTopic = !content.topicId().isPresent()
+                || image.topic(group.topic()).map(TopicImage::id).equals(Optional.of(content.topicId()));
+        return mayBeSameTopic
                 && state.exists()
                 && state.version() == entry.partitionEpoch()
                 && state.controllerEpoch() == entry.controllerEpoch();

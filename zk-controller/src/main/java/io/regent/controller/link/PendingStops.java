@@ -42,7 +42,7 @@ final class PendingStops {
     }
 
     private static TopicId idIn(ClusterImage image, PartitionId partition) {
-        return image.topic(partition.topic()).map(TopicImage::id).orElse(TopicId.NONE);
+        return image.topic(partition.topic()).map(TopicImage::identity).orElse(TopicId.NONE);
     }
 
     boolean isEmpty() {

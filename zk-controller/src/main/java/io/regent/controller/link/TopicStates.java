@@ -64,14 +64,14 @@ final class TopicStates {
 
     /** The same without partitions of a deleted topic, even if a topic of that name was created again. Perhaps none are left. */
     TopicStates withoutFormerTopic(ClusterImage newest) {
-        Optional<TopicId> id = newest.topic(name).map(TopicImage::id);
-        if (images == null && topic.map(TopicImage::id).equals(id)) {
+        Optional<TopicId> id = newest.topic(name).map(TopicImage::identity);
+        if (images == null && topic.map(TopicImage::identity).equals(id)) {
             return this;
         }
         BitSet same = new BitSet();
         for (int number = next(0); number >= 0; number = next(number + 1)) {
             // A topic created by an old tool has no id at first. It is the same topic when it gets one.
-            TopicId idThen = topic(number).map(TopicImage::id).orElse(TopicId.NONE);
+            TopicId idThen = topic(number).map(TopicImage::identity).orElse(TopicId.NONE);
             same.set(number, id.isPresent() && (!idThen.isPresent() || idThen.equals(id.get())));
         }
         BitSet sameNew = (BitSet) newNumbers.clone();

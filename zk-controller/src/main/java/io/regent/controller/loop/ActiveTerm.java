@@ -15,6 +15,7 @@ import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
+import io.regent.metadata.ProtocolLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -132,10 +133,15 @@ final class ActiveTerm {
      *
      * @param loadedImage the stored one, without its suspected brokers among the live ones
      * @param producerIdFloor producer ids below this may have been handed out in an earlier term of this node
+     * @param protocol the lowest of the live brokers; empty unless each has reported its own
      */
-    void begin(ClusterImage loadedImage, StoreEvent.Loaded stored, long producerIdFloor) {
-        Event.ClusterLoaded first = new Event.ClusterLoaded(
-                loadedImage.edit().raiseProducerIdFloor(producerIdFloor).image(), stored.newIds(), stored.history());
+    void begin(
+            ClusterImage loadedImage,
+            StoreEvent.Loaded stored,
+            long producerIdFloor,
+            Optional<ProtocolLevel> protocol) {
+        Event.ClusterLoaded first = stored.firstEvent(
+                loadedImage.edit().raiseProducerIdFloor(producerIdFloor).image(), protocol);
         registrations.putAll(stored.image().brokers());
         loaded = true;
         // So that the connections are made while the first decision is taken and written.

@@ -463,7 +463,7 @@ public final class ControllerLoop {
         }
         ClusterImage image = peers.withSuspicions(loaded.image());
         clock.loaded(image);
-        activeTerm.begin(abandoned.leaveAlone(loaded.term(), image), loaded, producerIdFloor);
+        activeTerm.begin(abandoned.leaveAlone(loaded.term(), image), loaded, producerIdFloor, Optional.empty());
         if (settings.autoRebalance()) {
             scheduleRebalance(NodeSettings.FIRST_REBALANCE_MS);
         }

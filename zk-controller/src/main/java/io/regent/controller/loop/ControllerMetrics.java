@@ -174,6 +174,7 @@ public final class ControllerMetrics implements AutoCloseable {
             case Event.TopicConfigsObserved configs -> 14;
             case Event.FeaturesObserved observed -> 17;
             // Kafka has no state for these.
+            case Event.ProtocolObserved observed -> 0;
             case Event.ProducerIdsObserved ids -> 0;
             case Event.LogEndsReceived responded -> 0;
             case Event.SettingsReceived responded -> 0;

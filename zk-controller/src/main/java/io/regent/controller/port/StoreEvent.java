@@ -5,8 +5,10 @@ import io.regent.controller.event.Event;
 import io.regent.controller.event.StoredHistory;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.TopicId;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -26,7 +28,7 @@ public sealed interface StoreEvent {
     /**
      * The cluster as ZooKeeper holds it in this term.
      *
-     * @param newIds an id for each topic that lacks one
+     * @param newIds a provisional id for each topic that lacks an id
      * @param unreadable the znodes that cannot be parsed, each with its reason; the controller ignores them
      */
     record Loaded(
@@ -40,6 +42,16 @@ public sealed interface StoreEvent {
         /** A cluster of which no earlier term has stored anything. */
         public Loaded(Term term, ClusterImage image, SortedMap<String, TopicId> newIds, List<String> unreadable) {
             this(term, image, newIds, unreadable, StoredHistory.NONE);
+        }
+
+        /**
+         * The first event of the term.
+         *
+         * @param current {@link #image} with what the node knows besides, such as suspected brokers
+         * @param protocol the lowest of the live brokers; empty unless each has reported its own
+         */
+        public Event.ClusterLoaded firstEvent(ClusterImage current, Optional<ProtocolLevel> protocol) {
+            return new Event.ClusterLoaded(current, newIds, history, protocol);
         }
     }
 

@@ -75,7 +75,7 @@ final class SimController {
                                 (short) 2,
                                 true,
                                 10,
-                                ControllerSettings.DEFAULTS.features(),
+                                ControllerSettings.DEFAULTS.protocol(),
                                 RECOVERY_TIMEOUT_MS),
                         true,
                         10_000),

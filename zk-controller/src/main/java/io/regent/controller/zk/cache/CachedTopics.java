@@ -41,10 +41,16 @@ final class CachedTopics {
     private final BadZnodes badZnodes;
     private final DirtyZnodes dirty;
     private final Supplier<TopicId> newId;
+    /** For each valid topic znode without an id. */
+    private final SortedMap<String, Provisional> provisional = new TreeMap<>();
+
     private final SortedMap<String, String> unreadable = new TreeMap<>();
     private SortedMap<String, Map<String, String>> changedConfigs = new TreeMap<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private StateZxids stateZxids = StateZxids.NONE;
+
+    /** An id that stays for as long as the znode that this transaction created. */
+    private record Provisional(long czxid, TopicId id) {}
 
     /**
      * @param dirty the znodes to be read next
@@ -82,14 +88,10 @@ final class CachedTopics {
         return unreadable.containsKey(path);
     }
 
-    /** A new id for each topic without one, except where the topic's znode cannot be parsed and so must not be overwritten. */
+    /** The provisional id of each topic without an id, except where the znode cannot be parsed and so must not be overwritten. */
     SortedMap<String, TopicId> proposedTopicIds() {
         SortedMap<String, TopicId> ids = new TreeMap<>();
-        for (TopicImage topic : image.topics()) {
-            if (!topic.id().isPresent() && !isUnreadable(TopicZnode.path(topic.name()))) {
-                ids.put(topic.name(), newId.get());
-            }
-        }
+        provisional.forEach((name, each) -> ids.put(name, each.id()));
         return ids;
     }
 
@@ -117,9 +119,11 @@ final class CachedTopics {
      *
      * @param read the topics' znodes in the order of the names, then their configurations in the same order
      * @param always topics to return even if they have not changed
+     * @param created the provisional ids of topics that this node has created and not read yet
      * @return the topics that are new, gone or changed. A topic that cannot be parsed is returned only if it is new
      */
-    List<ObservedTopic> topicsRead(List<String> names, List<Optional<Znode>> read, Set<String> always) {
+    List<ObservedTopic> topicsRead(
+            List<String> names, List<Optional<Znode>> read, Set<String> always, Map<String, TopicId> created) {
         List<ObservedTopic> observed = new ArrayList<>();
         ImageEditor editor = image.edit();
         for (int i = 0; i < names.size(); i++) {
@@ -129,10 +133,14 @@ final class CachedTopics {
             if (znode.isEmpty()) {
                 cached.ifPresent(gone -> observed.add(drop(editor, gone)));
             } else {
+                TopicId before = cached.map(this::identity).orElse(TopicId.NONE);
                 TopicImage seen = topic(editor, name, cached, znode.get(), read.get(names.size() + i));
-                boolean hasChanged = isUnreadable(znode.get().path()) ? cached.isEmpty() : !isSameZnode(cached, seen);
+                updateProvisionalId(seen, znode.get(), created);
+                boolean hasChanged = isUnreadable(znode.get().path())
+                        ? cached.isEmpty()
+                        : !before.equals(identity(seen)) || !isSameZnode(cached, seen);
                 if (hasChanged || always.contains(name)) {
-                    observed.add(observed(name, cached, Optional.of(seen)));
+                    observed.add(observed(name, before, Optional.of(seen)));
                 }
             }
         }
@@ -140,12 +148,31 @@ final class CachedTopics {
         return observed;
     }
 
+    /** If this node created the topic with an id, a znode without one is another topic's, and gets a new provisional id. */
+    private void updateProvisionalId(TopicImage topic, Znode znode, Map<String, TopicId> created) {
+        String name = topic.name();
+        if (topic.id().isPresent() || isUnreadable(znode.path())) {
+            provisional.remove(name);
+        } else if (!provisional.containsKey(name) || provisional.get(name).czxid() != znode.czxid()) {
+            TopicId id = created.containsKey(name) ? created.get(name) : newId.get();
+            provisional.put(name, new Provisional(znode.czxid(), id));
+        }
+    }
+
+    private TopicId provisionalId(String name) {
+        return provisional.containsKey(name) ? provisional.get(name).id() : TopicId.NONE;
+    }
+
+    private TopicId identity(TopicImage topic) {
+        return topic.id().isPresent() ? topic.id() : provisionalId(topic.name());
+    }
+
     /** Those of these topics that do not have this id, as last read. */
     List<ObservedTopic> goneOrReplaced(Map<String, TopicId> expected) {
         List<ObservedTopic> observed = new ArrayList<>();
         expected.forEach((name, id) -> {
             Optional<TopicImage> found = image.topic(name);
-            if (found.filter(topic -> topic.id().equals(id)).isEmpty()) {
+            if (found.filter(topic -> identity(topic).equals(id)).isEmpty()) {
                 observed.add(observed(name, id, found.map(CachedTopics::withoutStates)));
             }
         });
@@ -168,13 +195,15 @@ final class CachedTopics {
 
     private ObservedTopic drop(ImageEditor editor, TopicImage cached) {
         String path = TopicZnode.path(cached.name());
+        TopicId before = identity(cached);
+        provisional.remove(cached.name());
         editor.removeTopic(cached.name());
         stateZxids = stateZxids.withoutTopic(cached.name());
         dirty.forget(cached.name());
         resolved(path);
         resolved(ConfigZnode.topicPath(cached.name()));
         forgetUnreadableStates(path, Set.of());
-        return observed(cached.name(), Optional.of(cached), Optional.empty());
+        return observed(cached.name(), before, Optional.empty());
     }
 
     /** Forgets unreadable states of partitions that do not exist: nobody uses them. */
@@ -192,13 +221,8 @@ final class CachedTopics {
                 .collect(Collectors.toSet());
     }
 
-    private ObservedTopic observed(String name, Optional<TopicImage> cached, Optional<TopicImage> seen) {
-        return observed(name, cached.map(TopicImage::id).orElse(TopicId.NONE), seen);
-    }
-
     private ObservedTopic observed(String name, TopicId before, Optional<TopicImage> seen) {
-        boolean needsId = seen.isPresent() && !seen.get().id().isPresent() && !isUnreadable(TopicZnode.path(name));
-        return new ObservedTopic(name, before, seen, needsId ? newId.get() : TopicId.NONE);
+        return new ObservedTopic(name, before, seen, provisionalId(name));
     }
 
     private static boolean isSameZnode(Optional<TopicImage> cached, TopicImage seen) {

@@ -94,8 +94,11 @@ public final class TopicCache {
     private final TopicCacheMetrics metrics;
     /** Topics to report after their next read even if they have not changed. */
     private final Set<String> alwaysReported = new HashSet<>();
-    /** The ids of topics that this term has created, until they are read. */
+    /** The ids, or provisional ids, of topics that this term has created, until they are read. */
     private final Map<String, TopicId> created = new HashMap<>();
+
+    /** The entries of {@link #created} that are provisional. */
+    private final Map<String, TopicId> createdWithoutId = new HashMap<>();
 
     private final BurstDetector bursts;
 
@@ -174,6 +177,7 @@ public final class TopicCache {
     /** Another node is the active controller, or none. */
     public void follow() {
         created.clear();
+        createdWithoutId.clear();
         phase = Phase.FOLLOWING;
         if (watchesPaused && handle != null) {
             watchAndMarkAll();
@@ -271,7 +275,7 @@ public final class TopicCache {
         return cached.unreadable();
     }
 
-    /** A new id for each topic without one. */
+    /** The provisional id of each topic without an id. */
     public SortedMap<String, TopicId> proposedTopicIds() {
         return cached.proposedTopicIds();
     }
@@ -290,6 +294,12 @@ public final class TopicCache {
         created.put(topic, id);
         dirty.markTopic(topic);
         scheduleRead();
+    }
+
+    /** The same as {@link #created} for a topic without an id, which is reported with this provisional one. */
+    public void createdWithoutId(String topic, TopicId provisionalId) {
+        createdWithoutId.put(topic, provisionalId);
+        created(topic, provisionalId);
     }
 
     private void watchAndMarkAll() {
@@ -391,10 +401,11 @@ public final class TopicCache {
                 .map(TopicZnode::path)
                 .filter(cached::isUnreadable)
                 .toList();
-        reportTopics(cached.topicsRead(names, read, alwaysReported));
+        reportTopics(cached.topicsRead(names, read, alwaysReported, createdWithoutId));
         watchMissingConfigs(names, read.subList(names.size(), read.size()));
         names.forEach(alwaysReported::remove);
         expected.forEach(created::remove);
+        expected.forEach(createdWithoutId::remove);
         reportTopics(cached.goneOrReplaced(expected));
         reportRepaired(unreadable);
     }

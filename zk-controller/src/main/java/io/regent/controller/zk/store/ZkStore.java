@@ -356,9 +356,11 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     }
 
     private void noteIfNewTopic(Write write) {
-        if (write instanceof Write.Create(String path, byte[] data)) {
+        if (write instanceof Write.Create(String path, byte[] data, TopicId provisionalId)) {
             String name = path.substring(path.lastIndexOf('/') + 1);
-            if (path.equals(TopicZnode.path(name))) {
+            if (provisionalId.isPresent()) {
+                topicCache.createdWithoutId(name, provisionalId);
+            } else if (path.equals(TopicZnode.path(name))) {
                 try {
                     topicCache.created(name, TopicZnode.decode(name, data).id());
                 } catch (BadZnodeException e) {

@@ -2,6 +2,7 @@ package io.regent.controller.zk.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.event.Event.ObservedTopic;
 import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicId;
@@ -9,6 +10,7 @@ import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,13 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which invalid znodes are remembered after topics have been read again. */
+/** What is remembered and reported after topics have been read again. */
 class CachedTopicsTest {
 
     private static final PartitionId SECOND = new PartitionId("orders", 1);
 
+    private long lastId;
     private final BadZnodes badZnodes = new BadZnodes();
-    private final CachedTopics cached = new CachedTopics(badZnodes, new DirtyZnodes(), () -> TopicId.NONE);
+    private final CachedTopics cached = new CachedTopics(badZnodes, new DirtyZnodes(), () -> new TopicId(1, ++lastId));
 
     private static Optional<Znode> znode(String path, String data) {
         return Optional.of(new Znode(path, data.getBytes(StandardCharsets.UTF_8), 0, 1, 0));
@@ -30,7 +33,10 @@ class CachedTopicsTest {
 
     private void readTopic(String data) {
         cached.topicsRead(
-                List.of("orders"), List.of(znode(TopicZnode.path("orders"), data), Optional.empty()), Set.of());
+                List.of("orders"),
+                List.of(znode(TopicZnode.path("orders"), data), Optional.empty()),
+                Set.of(),
+                Map.of());
     }
 
     @BeforeEach
@@ -65,5 +71,17 @@ class CachedTopicsTest {
         readTopic("{\"version\":1,\"partitions\":{\"0\":[2],\"1\":[2]}}");
 
         assertThat(cached.unreadable()).singleElement().asString().contains(PartitionStateZnode.path(SECOND));
+    }
+
+    @Test
+    void anEqualZnodeOfAnotherTransactionIsAnotherTopic() {
+        byte[] data = "{\"version\":1,\"partitions\":{\"0\":[1],\"1\":[1]}}".getBytes(StandardCharsets.UTF_8);
+        Znode replaced = new Znode(TopicZnode.path("orders"), data, 0, 2, 0);
+
+        assertThat(cached.topicsRead(
+                        List.of("orders"), List.of(Optional.of(replaced), Optional.empty()), Set.of(), Map.of()))
+                .singleElement()
+                .extracting(ObservedTopic::idBefore, ObservedTopic::newId)
+                .containsExactly(new TopicId(1, 1), new TopicId(1, 2));
     }
 }

@@ -274,6 +274,36 @@ class TopicCacheTest extends LossyStore {
     }
 
     @Test
+    void aTopicWithoutAnIdKeepsItsProvisionalIdUntilItsZnodeIsReplaced() throws Exception {
+        String data = "{\"version\":2,\"partitions\":{\"0\":[1]}}";
+        topic("old", data);
+        TopicId first = win().newIds().get("old");
+
+        zk.set(TopicZnode.path("old"), data);
+        assertThat(awaitObserved("old"))
+                .extracting(ObservedTopic::idBefore, ObservedTopic::newId)
+                .containsOnly(first);
+
+        probe.forget();
+        zk.delete(TopicZnode.path("old"));
+        assertThat(awaitObserved("old").idBefore()).isEqualTo(first);
+
+        probe.forget();
+        topic("old", data);
+        assertThat(awaitObserved("old").newId()).isNotIn(first, TopicId.NONE);
+    }
+
+    @Test
+    void aTopicThatTheTermCreatedWithoutAnIdIsReportedWithItsProvisionalId() {
+        TopicId provisional = new TopicId(4, 2);
+        byte[] data = TopicZnode.encode(TopicId.NONE, new Assignment[] {Assignment.of(Replicas.of(1))});
+
+        store.commit(win().term(), 1, List.of(new Write.Create(TopicZnode.path("made"), data, provisional)));
+
+        assertThat(awaitObserved("made").newId()).isEqualTo(provisional);
+    }
+
+    @Test
     void aTopicIsReportedAgainWhenItsDeletionMarkerIsRemoved() throws Exception {
         zk.create("/admin/delete_topics/orders", null);
         win();

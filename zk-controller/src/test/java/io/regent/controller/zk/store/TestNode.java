@@ -32,7 +32,7 @@ record TestNode(
 
     /** The states that tests write before a node starts are older than its registration, so it waits for absent replicas. */
     private static final ControllerSettings SETTINGS =
-            new ControllerSettings(false, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.features(), 500);
+            new ControllerSettings(false, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.protocol(), 500);
 
     /** Starts a registered node that runs for controller. It stops with the fixture. */
     static TestNode start(ZkFixture zk, int id) throws Exception {

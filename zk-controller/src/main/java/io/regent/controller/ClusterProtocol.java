@@ -1,0 +1,125 @@
+package io.regent.controller;
+
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.ProtocolLevel;
+import io.regent.metadata.TopicImage;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the level of the inter-broker protocol that the controller keeps to, so that it writes nothing that the brokers' own controller
+ * would not, and upgrades topics and {@code /feature} when the level rises. Pure.
+ *
+ * <p>The level is the lowest that the live brokers report, or what ZooKeeper shows while that is unknown. It does not rise while a broker
+ * with replicas is offline, since that may be the last old one of a rolling upgrade. It is never above the node's own level, and apart
+ * from that never below 2.8 once the topics have ids.
+ */
+record ClusterProtocol(ControllerSettings settings, Term term) {
+
+    /** The image with which a term begins: with its level, and with provisional ids for topics that lack one. */
+    ClusterImage atTakeover(ClusterImage loaded, Event.ClusterLoaded event) {
+        ProtocolLevel shown = shownBy(loaded);
+        ProtocolLevel level =
+                event.protocol().map(reported -> next(loaded, shown, reported)).orElse(shown);
+        var editor = loaded.edit().setProtocol(bounded(loaded, level));
+        event.newIds().forEach(editor::setProvisionalId);
+        return editor.image();
+    }
+
+    /** For a new term: gives topics their ids and sets {@code /feature} up, as far as the level has them. */
+    static void settleLoaded(DecisionBuilder builder, ClusterImage loaded) {
+        giveIds(builder, loaded, loaded.protocol());
+        Features.setUp(builder, loaded.features(), loaded.protocol());
+    }
+
+    /** All live brokers have reported their version. */
+    Decision observed(ClusterImage now, Event.ProtocolObserved event) {
+        DecisionBuilder builder = new DecisionBuilder(now, term);
+        change(builder, now, next(now, now.protocol(), event.lowest()));
+        return builder.build();
+    }
+
+    /** A registration shows a version below 2.7 before the broker can report it. */
+    void brokersArrived(DecisionBuilder builder, ClusterImage now, Collection<BrokerRegistration> arrived) {
+        if (arrived.stream().anyMatch(BrokerRegistration::hasProtocolBefore27)) {
+            change(builder, now, ProtocolLevel.V2_4);
+        }
+    }
+
+    private void change(DecisionBuilder builder, ClusterImage now, ProtocolLevel wanted) {
+        ProtocolLevel level =
+                wanted.atMost(settings.protocol()) == now.protocol() ? now.protocol() : bounded(now, wanted);
+        if (level != now.protocol()) {
+            builder.edit().setProtocol(level);
+            Features.setUp(builder, now.features(), level);
+            announceIds(builder, now, giveIds(builder, now, level));
+        }
+    }
+
+    private static ProtocolLevel next(ClusterImage image, ProtocolLevel current, ProtocolLevel reported) {
+        return image.areAllHostsLive() ? reported : reported.atMost(current);
+    }
+
+    private ProtocolLevel bounded(ClusterImage image, ProtocolLevel level) {
+        boolean keepsIds = !level.hasTopicIds() && haveIds(image);
+        return (keepsIds ? ProtocolLevel.V2_8 : level).atMost(settings.protocol());
+    }
+
+    /** A few ids prove nothing: during a rolling upgrade, the upgraded brokers give ids to the topics that they create. */
+    private static boolean haveIds(ClusterImage image) {
+        return image.topics().stream().anyMatch(topic -> topic.id().isPresent())
+                && image.topics().stream()
+                        .allMatch(topic ->
+                                topic.id().isPresent() || topic.isUnreadable() || image.isBeingDeleted(topic.name()));
+    }
+
+    /** The level that the registrations and {@code /feature} show. A new cluster has no way back to keep open. */
+    private static ProtocolLevel shownBy(ClusterImage image) {
+        Collection<BrokerRegistration> live = image.brokers().values();
+        if (live.stream().anyMatch(BrokerRegistration::hasProtocolBefore27)) {
+            return ProtocolLevel.V2_4;
+        }
+        boolean allAreRegent = !live.isEmpty()
+                && live.stream().allMatch(broker -> broker.mark().isPresent());
+        if (!image.features().exists() && (allAreRegent || image.topics().isEmpty())) {
+            return ProtocolLevel.NEWEST;
+        }
+        Optional<FinalizedFeatures> enabled = image.features().content().filter(FinalizedFeatures::enabled);
+        return enabled.map(features ->
+                        features.format() == FinalizedFeatures.CURRENT_FORMAT ? ProtocolLevel.V3_3 : ProtocolLevel.V2_7)
+                .orElse(ProtocolLevel.V2_4)
+                .atLeast(allAreRegent ? ProtocolLevel.V2_8 : ProtocolLevel.V2_4);
+    }
+
+    /** Stores the provisional ids if the level has ids (KIP-516), and returns the topics that got one. */
+    private static List<TopicImage> giveIds(DecisionBuilder builder, ClusterImage image, ProtocolLevel level) {
+        if (!level.hasTopicIds()) {
+            return List.of();
+        }
+        List<TopicImage> lacking = image.topics().stream()
+                .filter(topic -> !topic.id().isPresent() && topic.identity().isPresent())
+                .filter(topic ->
+                        builder.edit().hasTopic(topic.name()) && !builder.edit().isBeingDeleted(topic.name()))
+                .toList();
+        lacking.forEach(topic -> builder.edit().setTopicId(topic.name(), topic.identity()));
+        return lacking;
+    }
+
+    /** Brokers learn an id from LeaderAndIsr and UpdateMetadata, also with the leader epoch that they have. */
+    private static void announceIds(DecisionBuilder builder, ClusterImage now, List<TopicImage> topics) {
+        for (TopicImage topic : topics) {
+            for (int number = 0; number < topic.partitionCount(); number++) {
+                if (topic.state(number).exists()) {
+                    builder.announceState(new PartitionId(topic.name(), number));
+                }
+            }
+            topic.brokers().stream().filter(now::isLive).forEach(builder::queryReplicasOf);
+        }
+    }
+}

@@ -1,6 +1,9 @@
 package io.regent.controller.fitness;
 
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ProtocolLevel;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +95,18 @@ public record BrokerSurvey(
     /** The broker's {@code inter.broker.protocol.version}; empty if unknown. */
     public Optional<KafkaVersion> protocolVersion() {
         return setting(PROTOCOL_VERSION).flatMap(KafkaVersion::parse);
+    }
+
+    /** The level of the lowest {@link #protocolVersion}; empty if there is no survey, or one lacks the version. */
+    public static Optional<ProtocolLevel> lowestProtocol(Collection<BrokerSurvey> surveys) {
+        List<KafkaVersion> known = surveys.stream()
+                .flatMap(survey -> survey.protocolVersion().stream())
+                .toList();
+        return known.size() < surveys.size()
+                ? Optional.empty()
+                : known.stream()
+                        .min(KafkaVersion::compareTo)
+                        .map(lowest -> ProtocolLevel.of(lowest.major(), lowest.minor()));
     }
 
     /** The name of the listener on which the broker connects to the controller; empty if unknown. */

@@ -234,6 +234,7 @@ public final class ControllerLoop {
             case Inbound.FromPeerWatch(PeerWatch.Report report) -> peerReport(report);
             case Inbound.Surveyed surveyed -> {
                 fitness.surveyed(surveyed.survey());
+                protocolMayHaveChanged();
                 candidate.takeOverIfPreferred();
             }
             case Inbound.TimerFired timer -> phase.timerFired(timer);
@@ -369,6 +370,13 @@ public final class ControllerLoop {
             activeTerm.announceController(live);
         } else {
             addToTerm(new Event.BrokersObserved(live, peers.suspected()));
+            protocolMayHaveChanged();
+        }
+    }
+
+    private void protocolMayHaveChanged() {
+        if (phase.is(Phase.ACTIVE)) {
+            fitness.lowestProtocol().ifPresent(lowest -> addToTerm(new Event.ProtocolObserved(lowest)));
         }
     }
 
@@ -463,7 +471,7 @@ public final class ControllerLoop {
         }
         ClusterImage image = peers.withSuspicions(loaded.image());
         clock.loaded(image);
-        activeTerm.begin(abandoned.leaveAlone(loaded.term(), image), loaded, producerIdFloor, Optional.empty());
+        activeTerm.begin(abandoned.leaveAlone(loaded.term(), image), loaded, producerIdFloor, fitness.lowestProtocol());
         if (settings.autoRebalance()) {
             scheduleRebalance(NodeSettings.FIRST_REBALANCE_MS);
         }

@@ -6,6 +6,7 @@ import io.regent.controller.fitness.Fitness;
 import io.regent.controller.port.BrokerLink;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.ProtocolLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +70,18 @@ final class NodeFitness {
     void surveyed(BrokerSurvey survey) {
         outdated = true;
         surveys.surveyed(survey);
+    }
+
+    /** The lowest protocol of the live brokers; empty until each has reported its own. The core applies this node's as a limit. */
+    Optional<ProtocolLevel> lowestProtocol() {
+        List<BrokerRegistration> live = peers.live();
+        List<BrokerSurvey> others = live.stream()
+                .filter(broker -> broker.id() != settings.nodeId())
+                .map(broker -> surveys.last(broker).orElseGet(() -> BrokerSurvey.blank(broker)))
+                .toList();
+        return others.isEmpty() && !live.isEmpty()
+                ? Optional.of(ProtocolLevel.NEWEST)
+                : BrokerSurvey.lowestProtocol(others);
     }
 
     /** The current findings, the most serious first. */

@@ -71,6 +71,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.replica.ReplicaSelector;
@@ -111,7 +112,13 @@ final class BrokerAssembly {
             BrokerRegistration registration,
             NodeRegistration registrar,
             OutgoingSecurity outgoing,
+            Optional<OutgoingSecurity> controlPlane,
             BrokerMetrics metrics) {
+        /** For requests from and to the controller. */
+        OutgoingSecurity control() {
+            return controlPlane.orElse(outgoing);
+        }
+
         int id() {
             return registration.id();
         }
@@ -168,7 +175,11 @@ final class BrokerAssembly {
         followQuotas(self, configuration, server, sensors);
         Optional<Authorizer> authorizer = startAuthorizer(self, configuration, server, storage);
         Optional<DelegationTokens> tokens = startTokens(storage);
-        ControllerChannel channel = openChannel("to-controller", self, controller);
+        ControllerChannel channel = openChannel("to-controller", self, self.control(), controller);
+        // As in Kafka, the request for a controlled shutdown does not use the control plane.
+        ControllerChannel shutdownChannel = self.controlPlane().isEmpty()
+                ? channel
+                : openChannel("shutdown-to-controller", self, self.outgoing(), controller);
 
         // The admin endpoint already serves while the logs are recovered, before there are coordinators.
         CompletableFuture<Coordinators> coordinating = new CompletableFuture<>();
@@ -200,7 +211,7 @@ final class BrokerAssembly {
         orderShutdown(self, server, controller, faults);
         registerAndServe(self, storage, server, listeners, controller, apis);
         startReporters(self, configuration, sensors);
-        Runnable controlledShutdown = () -> handOverLeaders(self, replicas, channel);
+        Runnable controlledShutdown = () -> handOverLeaders(self, replicas, shutdownChannel);
         return new Running(
                 self.id(),
                 self.registrar()::advertised,
@@ -237,8 +248,10 @@ final class BrokerAssembly {
             Member self, Configuration configuration, RequestServer server, Storage storage, Metrics sensors) {
         CertificateExpiry expiry = new CertificateExpiry(sensors, InstantSource.system());
         expiry.start(storage.scheduler(), self.cluster().connection().settings().security()::certificates);
+        List<OutgoingSecurity> outgoing = Stream.concat(Stream.of(self.outgoing()), self.controlPlane().stream())
+                .toList();
         DynamicListeners listeners =
-                new DynamicListeners(configuration.current(), server, self.outgoing(), self.registrar(), expiry);
+                new DynamicListeners(configuration.current(), server, outgoing, self.registrar(), expiry);
         configuration.dynamic().addListener(listeners);
         return listeners;
     }
@@ -275,12 +288,21 @@ final class BrokerAssembly {
         AppInfoParser.registerAppInfo("kafka.server", id, sensors, Time.SYSTEM.milliseconds());
         parts.push("app-info bean", () -> AppInfoParser.unregisterAppInfo("kafka.server", id, sensors));
         OutgoingSecurity outgoing = parts.keep("outgoing security", OutgoingSecurity.of(current));
-        return new Member(cluster, registration, new NodeRegistration(config, cluster), outgoing, metrics);
+        Optional<OutgoingSecurity> controlPlane = config.controlPlaneListenerName()
+                .map(name -> parts.keep("control plane security", OutgoingSecurity.of(current, name)));
+        return new Member(
+                cluster, registration, new NodeRegistration(config, cluster), outgoing, controlPlane, metrics);
     }
 
     private LocalControllerNode createController(Member self) {
         LocalControllerNode controller = LocalControllerNode.create(
-                config, self.cluster(), self.registrar(), metadata, self.registration(), self.outgoing());
+                config,
+                self.cluster(),
+                self.registrar(),
+                metadata,
+                self.registration(),
+                self.outgoing(),
+                self.control());
         parts.push("controller", controller);
         // A node that stayed would give clients old metadata, and write configurations that KRaft does not see.
         var unused = controller.replacedByKRaft().thenAccept(fail);
@@ -346,11 +368,12 @@ final class BrokerAssembly {
                 .map(started -> parts.keep("delegation tokens", started));
     }
 
-    private ControllerChannel openChannel(String name, Member self, LocalControllerNode controller) {
+    private ControllerChannel openChannel(
+            String name, Member self, OutgoingSecurity security, LocalControllerNode controller) {
         ControllerChannel channel = new ControllerChannel(
                 "broker-" + self.id() + "-" + name,
-                self.outgoing(),
-                controller::activeController,
+                security,
+                () -> controller.activeController(security.listener()),
                 config.controllerSocketTimeoutMs(),
                 clock);
         channel.start();
@@ -391,8 +414,8 @@ final class BrokerAssembly {
             Metrics sensors) {
         ExecutorService epochChecks = startExecutor("controller-epoch-checks");
         NodeRegistration registrar = self.registrar();
-        AlterPartitionSender isrChanges =
-                new AlterPartitionSender(self.id(), registrar::epoch, openChannel("isr-changes", self, controller));
+        AlterPartitionSender isrChanges = new AlterPartitionSender(
+                self.id(), registrar::epoch, openChannel("isr-changes", self, self.control(), controller));
         ReplicaManager replicas = new ReplicaManager(
                 ReplicaSettings.of(
                         config, self.id(), self.outgoing(), config.logDirs().size()),

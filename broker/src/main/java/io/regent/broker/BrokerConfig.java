@@ -65,7 +65,8 @@ public final class BrokerConfig extends AbstractConfig {
                 BrokerConfig::canonicalHostName,
                 problems);
         if (listeners != null) {
-            problems.addAll(SecurityChecks.problems(this, listeners));
+            controlPlaneListenerName().flatMap(listeners::controlPlaneProblem).ifPresent(problems::add);
+            problems.addAll(SecurityChecks.problems(this, listeners, controllerListenerName()));
         }
         refuse(problems);
     }
@@ -238,6 +239,18 @@ public final class BrokerConfig extends AbstractConfig {
 
     public ListenerName interBrokerListenerName() {
         return listeners.interBroker();
+    }
+
+    /** {@code control.plane.listener.name}; empty if it is not set. */
+    public Optional<ListenerName> controlPlaneListenerName() {
+        return Optional.ofNullable(getString(SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG))
+                .filter(name -> !name.isEmpty())
+                .map(ListenerName::normalised);
+    }
+
+    /** The listener for requests from and to the controller: the control plane's, or else the inter-broker listener. */
+    public ListenerName controllerListenerName() {
+        return controlPlaneListenerName().orElseGet(this::interBrokerListenerName);
     }
 
     /** The log directories as written in the configuration, each once. */

@@ -35,7 +35,7 @@ final class DynamicListeners implements DynamicConfig.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicListeners.class);
 
     private final RequestServer server;
-    private final OutgoingSecurity outgoing;
+    private final List<OutgoingSecurity> outgoing;
     private final NodeRegistration registration;
     private final CertificateExpiry expiry;
     private BrokerConfig applied;
@@ -44,7 +44,7 @@ final class DynamicListeners implements DynamicConfig.Listener {
     DynamicListeners(
             BrokerConfig atStart,
             RequestServer server,
-            OutgoingSecurity outgoing,
+            List<OutgoingSecurity> outgoing,
             NodeRegistration registration,
             CertificateExpiry expiry) {
         this.applied = atStart;
@@ -124,9 +124,9 @@ final class DynamicListeners implements DynamicConfig.Listener {
             return;
         }
         watchCertificates();
-        if (stores.name().equals(outgoing.listener())) {
-            outgoing.renewStores(stores.config());
-        }
+        outgoing.stream()
+                .filter(each -> each.listener().equals(stores.name()))
+                .forEach(each -> each.renewStores(stores.config()));
         LOG.info(
                 "Listener {} uses its renewed stores for new connections",
                 stores.name().value());

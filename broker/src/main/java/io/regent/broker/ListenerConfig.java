@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -219,6 +220,18 @@ public record ListenerConfig(
             problems.add(key + ": " + interBroker.value()
                     + " is not an advertised listener; the advertised listeners are " + names);
         }
+    }
+
+    /** Why this listener cannot be the control plane's, if it cannot. */
+    Optional<String> controlPlaneProblem(ListenerName controlPlane) {
+        String prefix = SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG + ": " + controlPlane.value();
+        if (!names(advertised).contains(controlPlane.value())) {
+            return Optional.of(
+                    prefix + " is not an advertised listener; the advertised listeners are " + names(advertised));
+        }
+        return controlPlane.equals(interBroker)
+                ? Optional.of(prefix + " is the inter-broker listener; name another one, or remove the key")
+                : Optional.empty();
     }
 
     private static List<Endpoint> withHosts(List<Endpoint> advertised, Supplier<String> canonicalHostName) {

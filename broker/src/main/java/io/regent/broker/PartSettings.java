@@ -16,7 +16,8 @@ final class PartSettings {
     private PartSettings() {}
 
     static NetworkSettings network(BrokerConfig current) {
-        return NetworkSettings.of(current, current.listeners(), current.interBrokerListenerName());
+        return NetworkSettings.of(
+                current, current.listeners(), current.interBrokerListenerName(), current.controlPlaneListenerName());
     }
 
     static LogManagerSettings logs(BrokerConfig fixed, AbstractConfig current) {

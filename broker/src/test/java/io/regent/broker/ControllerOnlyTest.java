@@ -2,16 +2,21 @@ package io.regent.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -19,11 +24,15 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node that rules and stores nothing, beside a broker. */
 class ControllerOnlyTest {
@@ -92,6 +101,53 @@ class ControllerOnlyTest {
                             () -> assertThat(admin.describeCluster().nodes().get())
                                     .extracting(Node::id)
                                     .containsExactly(BROKER));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b, b, , b", "a, b, b, c, c", ", , , c, ", "a, , , , a"})
+    void aControllerOnlyNodeIsShownWithARackOnlyIfBrokersHaveRacks(
+            String first, String second, String third, String own, String shown) {
+        List<String> racks = Arrays.asList(first, second, third);
+        List<BrokerServer> brokers = IntStream.range(0, racks.size())
+                .mapToObj(i ->
+                        cluster.start(i + 1, withRack(racks.get(i), Map.of("controlled.shutdown.enable", "false"))))
+                .toList();
+        cluster.start(
+                CONTROLLER,
+                withRack(own, Map.of("regent.node.roles", "controller", "regent.controller.preferred", "true")));
+
+        try (Admin admin = TestCluster.admin(brokers.getFirst())) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(
+                                    admin.describeCluster().nodes().get())
+                            .extracting(Node::id, Node::rack)
+                            .containsExactlyInAnyOrder(
+                                    tuple(1, first), tuple(2, second), tuple(3, third), tuple(CONTROLLER, shown)));
+        }
+    }
+
+    private static Map<String, String> withRack(String rack, Map<String, String> others) {
+        Map<String, String> keys = new HashMap<>(others);
+        Optional.ofNullable(rack).ifPresent(name -> keys.put("broker.rack", name));
+        return keys;
+    }
+
+    @Test
+    void aControllerOnlyNodeStartsAlthoughItsEarlierProcessIsStillListed() throws Exception {
+        cluster.start(BROKER).shutdown();
+        try (ZooKeeper earlier = new ZooKeeper(cluster.zooKeeperConnect(), 30_000, event -> {})) {
+            String listing =
+                    "{\"regent_controller_only\":true,\"version\":4,\"endpoints\":[\"PLAINTEXT://127.0.0.1:1\"]}";
+            earlier.create(
+                    "/brokers/ids/9",
+                    listing.getBytes(StandardCharsets.UTF_8),
+                    Ids.OPEN_ACL_UNSAFE,
+                    CreateMode.EPHEMERAL);
+
+            startController(CONTROLLER);
+
+            await().atMost(PATIENCE).until(() -> earlier.exists("/brokers/ids/9", false) == null);
         }
     }
 

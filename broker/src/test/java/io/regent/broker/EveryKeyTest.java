@@ -39,8 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class EveryKeyTest {
     private static final Map<String, String> REFUSED = Map.of(
-            "control.plane.listener.name",
-            "PLAINTEXT",
             "process.roles",
             "broker",
             "remote.log.storage.system.enable",

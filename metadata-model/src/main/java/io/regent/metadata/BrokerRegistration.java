@@ -1,8 +1,10 @@
 package io.regent.metadata;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A live broker: the content of its ephemeral znode under {@code /brokers/ids}.
@@ -76,6 +78,19 @@ public record BrokerRegistration(
      */
     public boolean hasProtocolBefore27() {
         return version < 5;
+    }
+
+    /**
+     * This controller-only node as it is shown among these brokers. Kafka places no replicas if some live nodes have a rack and others
+     * have none. So it has a rack only if they have racks: its own, or else their largest, where it attracts the fewest replicas.
+     */
+    public BrokerRegistration shownAmong(Collection<BrokerRegistration> brokers) {
+        Map<String, Integer> sizes = new TreeMap<>();
+        brokers.forEach(broker -> broker.rack().ifPresent(name -> sizes.merge(name, 1, Integer::sum)));
+        Optional<String> shown = sizes.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .map(largest -> rack.orElse(largest.getKey()));
+        return new BrokerRegistration(id, epoch, endpoints, shown, jmxPort, features, timestampMs, version, mark);
     }
 
     /** The same registration with this broker epoch. */

@@ -1,12 +1,17 @@
 package io.regent.controller;
 
 import io.regent.metadata.Assignment;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 
 /**
  * Moves replicas of new partitions away from a controller-only node. Pure.
@@ -32,9 +37,7 @@ record MisplacedReplicas(OptionalInt controllerOnlyNode) {
                 || builder.edit().isBeingDeleted(partition.topic())) {
             return;
         }
-        List<Integer> free = image.brokers().keySet().stream()
-                .filter(id -> !placed.contains(id))
-                .toList();
+        List<Integer> free = substitutes(image.brokers().values(), placed);
         List<Integer> moved = new ArrayList<>();
         placed.stream()
                 .filter(id -> id != controllerOnlyNode.getAsInt() || !free.isEmpty())
@@ -45,5 +48,23 @@ record MisplacedReplicas(OptionalInt controllerOnlyNode) {
             builder.warn("partition " + partition + " was placed on node " + controllerOnlyNode.getAsInt()
                     + ", which is a controller-only node; its replicas are now " + moved);
         }
+    }
+
+    /** The live brokers without a replica, in the racks that have the fewest. As in {@link Placement}, racks count only if all have one. */
+    private static List<Integer> substitutes(Collection<BrokerRegistration> live, Replicas placed) {
+        boolean hasRacks = live.stream().allMatch(broker -> broker.rack().isPresent());
+        List<Optional<String>> usedRacks = live.stream()
+                .filter(broker -> hasRacks && placed.contains(broker.id()))
+                .map(BrokerRegistration::rack)
+                .toList();
+        TreeMap<Integer, List<Integer>> byReplicasInRack = new TreeMap<>();
+        live.stream()
+                .filter(broker -> !placed.contains(broker.id()))
+                .forEach(broker -> byReplicasInRack
+                        .computeIfAbsent(Collections.frequency(usedRacks, broker.rack()), count -> new ArrayList<>())
+                        .add(broker.id()));
+        return byReplicasInRack.isEmpty()
+                ? List.of()
+                : byReplicasInRack.firstEntry().getValue();
     }
 }

@@ -24,8 +24,8 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * How this node connects to brokers: the inter-broker listener, its security protocol, and the stores and the login for it. A node has
- * one, which all its connections share. Any thread.
+ * How this node connects to brokers: a listener, its security protocol, and the stores and the login for it. A node has one for
+ * the inter-broker listener and one for the control plane's, if any, which all its connections share. Any thread.
  */
 public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable {
     private final ListenerName listener;
@@ -57,13 +57,17 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
         return new OutgoingSecurity(listener, SecurityProtocol.PLAINTEXT, channels, Optional.empty(), Optional.empty());
     }
 
+    /** As {@link #of(BrokerConfig, ListenerName)}, for the inter-broker listener. */
+    public static OutgoingSecurity of(BrokerConfig config) {
+        return of(config, config.interBrokerListenerName());
+    }
+
     /**
      * Reads the stores and runs the login module, which may wait for a KDC or an identity provider.
      *
      * @throws RuntimeException if a store cannot be read, or the login module is missing or fails
      */
-    public static OutgoingSecurity of(BrokerConfig config) {
-        ListenerName listener = config.interBrokerListenerName();
+    public static OutgoingSecurity of(BrokerConfig config, ListenerName listener) {
         SecurityProtocol protocol = config.listenerConfig().protocols().get(listener);
         if (protocol == SecurityProtocol.PLAINTEXT) {
             return plaintext(listener);

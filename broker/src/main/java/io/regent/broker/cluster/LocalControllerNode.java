@@ -32,7 +32,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.network.ListenerName;
@@ -53,33 +53,32 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     private final Consumer<Runnable> networkThreads;
     private final Optional<JitWarmUp> warmUp;
     private final MetadataCache metadata;
-    private final Supplier<Node> self;
-    private final ListenerName interBroker;
+    private final Function<ListenerName, Node> self;
 
     /**
      * @param networkThreads runs a task on every thread that talks to other nodes
      * @param warmUp compiles what a takeover runs; empty on a node that never becomes the controller
-     * @param self this broker on the inter-broker listener, which it knows before the controller has announced it
+     * @param self this broker on a listener, which it knows before the controller has announced it
      */
     private LocalControllerNode(
             ControllerNode node,
             Consumer<Runnable> networkThreads,
             Optional<JitWarmUp> warmUp,
             MetadataCache metadata,
-            Supplier<Node> self,
-            ListenerName interBroker) {
+            Function<ListenerName, Node> self) {
         this.node = node;
         this.networkThreads = networkThreads;
         this.warmUp = warmUp;
         this.metadata = metadata;
         this.self = self;
-        this.interBroker = interBroker;
     }
 
     /**
      * Creates the controller over this node's ZooKeeper session. It reads the topics, but does not run for controller yet.
      *
      * @param registration this node, as it will announce itself
+     * @param security of the inter-broker listener
+     * @param controlSecurity of {@link BrokerConfig#controllerListenerName}
      */
     public static LocalControllerNode create(
             BrokerConfig config,
@@ -87,7 +86,8 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
             NodeRegistration nodeRegistration,
             MetadataCache metadata,
             BrokerRegistration registration,
-            ConnectionSecurity security) {
+            ConnectionSecurity security,
+            ConnectionSecurity controlSecurity) {
         ListenerName interBroker = config.interBrokerListenerName();
         Node self = node(registration, interBroker);
         ControllerSettings controllerSettings = new ControllerSettings(
@@ -114,9 +114,18 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
         ZkStore store = new ZkStore(cluster.session(), self.id(), nodeRegistration::isRegistered);
         store.prepare();
-        Connector connector = new Connector(link.listenerName(), HostResolver.SYSTEM, security);
+        Connector connector =
+                new Connector(config.controllerListenerName().value(), HostResolver.SYSTEM, controlSecurity);
+        link.unregistered().ifPresent(own -> {
+            store.listForOldBrokers(own);
+            connector.onVersion(store::brokerVersionFound);
+        });
         BrokerChannels channels = new BrokerChannels(link, connector);
-        Optional<SocketPeerWatch> peers = peerWatch(config, self, connector);
+        // Kafka has one thread for the control plane, so a heartbeat there would wait for the controller's requests.
+        Connector toPeers = config.controlPlaneListenerName().isEmpty()
+                ? connector
+                : new Connector(interBroker.value(), HostResolver.SYSTEM, security);
+        Optional<SocketPeerWatch> peers = peerWatch(config, self, toPeers);
         ControllerNode node = new ControllerNode(
                 settings, store, channels, peers.<PeerWatch>map(each -> each).orElse(PeerWatch.NONE));
         Consumer<Runnable> networkThreads = task -> {
@@ -136,8 +145,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 networkThreads,
                 warmUp,
                 metadata,
-                () -> node(registration.withEndpoints(nodeRegistration.advertised()), interBroker),
-                interBroker);
+                listener -> node(registration.withEndpoints(nodeRegistration.advertised()), listener));
     }
 
     private static ProtocolLevel protocolLevel(BrokerConfig config) {
@@ -233,15 +241,15 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         });
     }
 
-    /** The address of the active controller; empty if there is none or it is not known here. */
-    public Optional<Node> activeController() {
+    /** The address of the active controller on this listener; empty if there is none or it is not known here. */
+    public Optional<Node> activeController(ListenerName listener) {
         MetadataSnapshot now = metadata.current();
         OptionalInt holder = node.controllerId();
         OptionalInt id = holder.isPresent() ? holder : now.controllerId();
         if (id.isEmpty()) {
             return Optional.empty();
         }
-        Node own = self.get();
-        return id.getAsInt() == own.id() ? Optional.of(own) : now.node(id.getAsInt(), interBroker);
+        Node own = self.apply(listener);
+        return id.getAsInt() == own.id() ? Optional.of(own) : now.node(id.getAsInt(), listener);
     }
 }

@@ -83,7 +83,7 @@ public final class NodeRegistration implements AutoCloseable {
     /** Checks that no node of the other kind has the id. Within one kind, {@link BrokerRegistrar} ensures that. */
     private void checkIdOfOtherKind(int id) {
         String other = (config.hasBrokerRole() ? RegentNodeZnodes.CONTROLLERS : BrokerZnode.PARENT) + "/" + id;
-        if (StartupCalls.await(znodes.exists(other))) {
+        if (StartupCalls.await(znodes.isRegistered(other))) {
             throw new StartupException("broker.id=" + id + " is taken: " + other + " exists. "
                     + (config.hasBrokerRole()
                             ? "A broker cannot have the id of a controller-only node"

@@ -27,9 +27,6 @@ public final class ConfigChecks {
             KRaftConfigs.MIGRATION_ENABLED_CONFIG, "migration to KRaft is not supported",
             RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP, "tiered storage is not supported");
 
-    private static final List<String> PLUGINS_WITHOUT_EFFECT_HERE =
-            List.of(SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG);
-
     private static final MetadataVersion OLDEST_CONTROLLED = MetadataVersion.IBP_2_4_IV0;
     private static final MetadataVersion OLDEST_PEER = MetadataVersion.IBP_3_0_IV0;
     private static final MetadataVersion NEWEST_PEER = MetadataVersion.IBP_3_9_IV0;
@@ -133,10 +130,6 @@ public final class ConfigChecks {
 
     private static void checkUnsupported(BrokerConfig config, List<String> problems) {
         SWITCHES_WITHOUT_EFFECT_HERE.forEach((key, why) -> require(!config.getBoolean(key), problems, key, true, why));
-        for (String key : PLUGINS_WITHOUT_EFFECT_HERE) {
-            Object value = config.get(key);
-            require(value == null || value.toString().isEmpty(), problems, key, value, "this is not supported");
-        }
     }
 
     private static void checkLogs(BrokerConfig config, List<String> problems) {

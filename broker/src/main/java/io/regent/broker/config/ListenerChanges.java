@@ -66,6 +66,10 @@ public record ListenerChanges(BrokerConfig now, BrokerConfig next) {
             throw new ConfigException(SocketServerConfigs.LISTENERS_CONFIG + ": the inter-broker listener "
                     + name.value() + " cannot move at run time, since other nodes would declare this broker dead");
         }
+        if (!before.equals(after) && name.equals(now.controllerListenerName())) {
+            throw new ConfigException(SocketServerConfigs.LISTENERS_CONFIG + ": the control plane listener "
+                    + name.value() + " cannot move at run time, since the controller would lose this broker");
+        }
         if (!deferredKeys(name).isEmpty()) {
             throw new ConfigException("Configs cannot be updated dynamically for existing listener " + name.value()
                     + ": " + deferredKeys(name) + ". Add another listener, or restart the broker");

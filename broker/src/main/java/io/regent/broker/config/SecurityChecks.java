@@ -25,7 +25,7 @@ public final class SecurityChecks {
 
     private SecurityChecks() {}
 
-    public static List<String> problems(AbstractConfig config, ListenerConfig listeners) {
+    public static List<String> problems(AbstractConfig config, ListenerConfig listeners, ListenerName ofController) {
         List<String> problems = new ArrayList<>();
         Map<String, String> invalid = ListenerKey.invalidValues(config.originalsStrings());
         for (Endpoint endpoint : listeners.bound()) {
@@ -36,22 +36,33 @@ public final class SecurityChecks {
             SecurityProtocol protocol = endpoint.securityProtocol();
             if (own.isEmpty()
                     && (protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL)) {
-                checkSasl(config, name, name.equals(listeners.interBroker()), problems);
+                if (name.equals(listeners.interBroker())) {
+                    checkOwnMechanism(config, name, "inter-broker", problems);
+                } else if (name.equals(ofController)) {
+                    checkOwnMechanism(config, name, "control plane", problems);
+                }
+                checkJaas(config, name, problems);
             }
         }
         return problems;
     }
 
-    private static void checkSasl(
-            AbstractConfig config, ListenerName name, boolean interBroker, List<String> problems) {
-        Map<String, Object> values = config.valuesWithPrefixOverride(name.configPrefix());
-        List<?> mechanisms = (List<?>) values.get(MECHANISMS);
+    /** This node logs in to the same listener of other nodes. */
+    private static void checkOwnMechanism(
+            AbstractConfig config, ListenerName name, String role, List<String> problems) {
+        List<?> mechanisms =
+                (List<?>) config.valuesWithPrefixOverride(name.configPrefix()).get(MECHANISMS);
         String ownMechanism = config.getString(INTER_BROKER);
-        if (interBroker && !mechanisms.contains(ownMechanism)) {
+        if (!mechanisms.contains(ownMechanism)) {
             problems.add(INTER_BROKER + "=" + ownMechanism
-                    + ": it must be among the mechanisms of the inter-broker listener, "
+                    + ": it must be among the mechanisms of the " + role + " listener, "
                     + ListenerKey.inForce(config, name, MECHANISMS) + "=" + mechanisms);
         }
+    }
+
+    private static void checkJaas(AbstractConfig config, ListenerName name, List<String> problems) {
+        Map<String, Object> values = config.valuesWithPrefixOverride(name.configPrefix());
+        List<?> mechanisms = (List<?>) values.get(MECHANISMS);
         for (Object mechanism : mechanisms) {
             String key = mechanism.toString().toLowerCase(Locale.ROOT) + "." + SaslConfigs.SASL_JAAS_CONFIG;
             if (values.get(key) instanceof Password entry) {

@@ -3,6 +3,7 @@ package io.regent.broker.network;
 import io.regent.broker.network.login.SecuritySettings;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -14,7 +15,7 @@ import org.apache.kafka.network.SocketServerConfigs;
  * The settings that each listener may have of its own, by keys that begin with {@code listener.name.NAME.}. Immutable.
  *
  * @param endpoint the address to bind to; an empty host means all interfaces, port 0 any free port
- * @param interBroker whether brokers and the controller connect here
+ * @param interBroker whether brokers or the controller connect here
  * @param reserved whether only they connect here, as clients have another listener; broker-wide limits then do not apply
  */
 record ListenerSettings(
@@ -27,7 +28,9 @@ record ListenerSettings(
         int maxConnectionsPerSecond,
         SecuritySettings security) {
 
-    static ListenerSettings of(AbstractConfig config, Endpoint endpoint, ListenerName interBroker, int listeners) {
+    /** @param ofNodes the listeners on which brokers and the controller connect */
+    static ListenerSettings of(
+            AbstractConfig config, Endpoint endpoint, Set<ListenerName> ofNodes, Set<ListenerName> reserved) {
         ListenerName name = new ListenerName(endpoint.listenerName().orElseThrow());
         Map<String, Object> own = config.originalsWithPrefix(name.configPrefix());
         Map<String, Object> values = new HashMap<>(config.originals());
@@ -43,11 +46,11 @@ record ListenerSettings(
         return new ListenerSettings(
                 name,
                 endpoint,
-                name.equals(interBroker),
-                name.equals(interBroker) && listeners > 1,
+                ofNodes.contains(name),
+                reserved.contains(name),
                 threads,
                 ownLimit.applyAsInt(SocketServerConfigs.MAX_CONNECTIONS_CONFIG),
                 ownLimit.applyAsInt(SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG),
-                SecuritySettings.of(config, name, endpoint.securityProtocol(), name.equals(interBroker)));
+                SecuritySettings.of(config, name, endpoint.securityProtocol(), ofNodes.contains(name)));
     }
 }

@@ -1,6 +1,8 @@
 package io.regent.broker.network;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.network.ListenerName;
@@ -22,10 +24,19 @@ public record NetworkSettings(
         long connectionsMaxIdleMs) {
 
     public static NetworkSettings of(
-            AbstractConfig config, List<Endpoint> listeners, ListenerName interBrokerListener) {
+            AbstractConfig config,
+            List<Endpoint> listeners,
+            ListenerName interBroker,
+            Optional<ListenerName> controlPlane) {
+        Set<ListenerName> ofNodes =
+                controlPlane.map(name -> Set.of(interBroker, name)).orElse(Set.of(interBroker));
+        // Clients that have no listener of their own use the inter-broker listener.
+        Set<ListenerName> reserved = listeners.size() > ofNodes.size()
+                ? ofNodes
+                : controlPlane.map(Set::of).orElse(Set.of());
         return new NetworkSettings(
                 listeners.stream()
-                        .map(endpoint -> ListenerSettings.of(config, endpoint, interBrokerListener, listeners.size()))
+                        .map(endpoint -> ListenerSettings.of(config, endpoint, ofNodes, reserved))
                         .toList(),
                 ConnectionLimits.of(config),
                 config.getInt(SocketServerConfigs.NUM_NETWORK_THREADS_CONFIG),

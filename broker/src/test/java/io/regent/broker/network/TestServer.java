@@ -51,7 +51,8 @@ public final class TestServer implements AutoCloseable {
                 "num.io.threads", "4"));
         properties.putAll(overrides);
         BrokerConfig config = BrokerConfig.fromMap(properties);
-        return NetworkSettings.of(config, config.listeners(), config.interBrokerListenerName());
+        return NetworkSettings.of(
+                config, config.listeners(), config.interBrokerListenerName(), config.controlPlaneListenerName());
     }
 
     int port() {

@@ -211,7 +211,7 @@ public final class BrokerChannels implements BrokerLink {
                     "[{}] cannot send requests to broker {}: it has no listener {} with security protocol {}. Its listeners are {}",
                     term,
                     broker.id(),
-                    settings.listenerName(),
+                    connector.listenerName(),
                     connector.protocol(),
                     broker.endpoints());
         }

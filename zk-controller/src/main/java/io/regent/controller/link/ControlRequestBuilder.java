@@ -126,7 +126,8 @@ final class ControlRequestBuilder {
 
     private List<UpdateMetadataBroker> liveBrokers(ClusterImage image) {
         SortedMap<Integer, BrokerRegistration> brokers = image.brokers();
-        settings.unregistered().ifPresent(controller -> brokers.putIfAbsent(controller.id(), controller));
+        settings.unregistered()
+                .ifPresent(controller -> brokers.putIfAbsent(controller.id(), controller.shownAmong(brokers.values())));
         List<UpdateMetadataBroker> live = new ArrayList<>(brokers.size());
         for (BrokerRegistration broker : brokers.values()) {
             live.add(new UpdateMetadataBroker()

@@ -80,8 +80,14 @@ public sealed interface StoreEvent {
      * All registrations under {@code /brokers/ids} that can be parsed, with their marks.
      *
      * @param deregistered the Regent brokers whose registration was removed while their ZooKeeper session lasts
+     * @param listedControllers the controller-only nodes that are listed there for old brokers, and are not among the brokers
      */
-    record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> deregistered) implements StoreEvent {
+    record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> deregistered, Set<Integer> listedControllers)
+            implements StoreEvent {
+
+        public BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> deregistered) {
+            this(brokers, deregistered, Set.of());
+        }
 
         public BrokersObserved(List<BrokerRegistration> brokers) {
             this(brokers, Set.of());

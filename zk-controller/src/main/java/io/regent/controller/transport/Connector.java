@@ -12,6 +12,8 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -27,12 +29,19 @@ public final class Connector {
         }
     }
 
+    /** Learns a broker's version from each connection that may carry requests, on its event loop. */
+    @FunctionalInterface
+    public interface VersionListener {
+        void found(int brokerId, boolean isBeforeKafka3);
+    }
+
     private final String listenerName;
     private final HostResolver resolver;
     private final ConnectionSecurity security;
     private final Obstacles obstacles = new Obstacles();
+    private volatile VersionListener versionListener = (brokerId, isBeforeKafka3) -> {};
 
-    /** @param listenerName the brokers' listener to connect to: {@code inter.broker.listener.name} */
+    /** @param listenerName the brokers' listener to connect to: the control plane's, or the inter-broker listener */
     public Connector(String listenerName) {
         this(listenerName, HostResolver.SYSTEM);
     }
@@ -45,6 +54,10 @@ public final class Connector {
         this.security = security;
         this.listenerName = listenerName;
         this.resolver = resolver;
+    }
+
+    public String listenerName() {
+        return listenerName;
     }
 
     /** The endpoint to connect to; empty if the broker does not have the listener. */
@@ -63,6 +76,16 @@ public final class Connector {
 
     boolean isSecured() {
         return security.isSecured();
+    }
+
+    /** Sets the one listener, before the first connection. */
+    public void onVersion(VersionListener listener) {
+        versionListener = listener;
+    }
+
+    /** ListTransactions is new in Kafka 3.0, and is offered whatever the inter-broker protocol version is. */
+    void versionsReceived(int brokerId, ApiVersionsResponse versions) {
+        versionListener.found(brokerId, versions.apiVersion(ApiKeys.LIST_TRANSACTIONS.id) == null);
     }
 
     /** Why brokers cannot be served, as found by all connections of this node. */

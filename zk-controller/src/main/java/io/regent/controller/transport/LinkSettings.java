@@ -7,7 +7,7 @@ import java.util.Optional;
  * How the controller reaches brokers.
  *
  * @param nodeId this node, whose id is also the client id of its requests
- * @param listenerName {@code inter.broker.listener.name}: the listener of the brokers to connect to
+ * @param listenerName {@code inter.broker.listener.name}: the listener on which followers find their leaders
  * @param requestTimeoutMs {@code controller.socket.timeout.ms}: a request is sent again after this time without a response
  * @param maxRequestBytes {@code socket.request.max.bytes}: brokers refuse larger requests
  * @param unregistered this node, if it has only the controller role and so no registration. It is sent to brokers as a live broker,

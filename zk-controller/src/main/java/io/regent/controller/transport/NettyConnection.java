@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -57,6 +58,7 @@ final class NettyConnection implements BrokerConnection {
     /** The id that the broker has to confirm before it is sent anything; empty if no check is needed. */
     private final OptionalInt expectedId;
 
+    private final Consumer<ApiVersionsResponse> onVersions;
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
     private Channel channel;
@@ -64,7 +66,13 @@ final class NettyConnection implements BrokerConnection {
     private int nextCorrelationId;
     private boolean closed;
 
-    private NettyConnection(EventLoop loop, LinkSettings settings, OptionalInt expectedId, Listener listener) {
+    private NettyConnection(
+            EventLoop loop,
+            LinkSettings settings,
+            OptionalInt expectedId,
+            Listener listener,
+            Consumer<ApiVersionsResponse> onVersions) {
+        this.onVersions = onVersions;
         this.loop = loop;
         this.clientId = Integer.toString(settings.nodeId());
         this.timeoutMs = settings.requestTimeoutMs();
@@ -84,7 +92,11 @@ final class NettyConnection implements BrokerConnection {
                 || NetUtil.isValidIpV4Address(at.host())
                 || NetUtil.isValidIpV6Address(at.host());
         NettyConnection connection = new NettyConnection(
-                loop, settings, isCertain ? OptionalInt.empty() : OptionalInt.of(brokerId), listener);
+                loop,
+                settings,
+                isCertain ? OptionalInt.empty() : OptionalInt.of(brokerId),
+                listener,
+                received -> connector.versionsReceived(brokerId, received));
         ChannelFuture connecting = connector.connect(
                 loop,
                 brokerId,
@@ -155,6 +167,7 @@ final class NettyConnection implements BrokerConnection {
                         fail("the broker responded to ApiVersions with " + error);
                     } else {
                         versions = response;
+                        onVersions.accept(response);
                         expectedId.ifPresentOrElse(this::confirmId, () -> listener.ready());
                     }
                 });

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +139,19 @@ class BrokerChannelsTest {
         assertThat(events)
                 .contains(new LinkEvent.ResponseReceived(
                         5, new Event.LeaderAndIsrResponseReceived(1, EPOCH, PartitionSet.of(A0), PartitionSet.EMPTY)));
+    }
+
+    @Test
+    void aBrokerWithoutTheRequestsOfKafka3IsReportedAsOld() {
+        link.close();
+        Map<Integer, Boolean> isOld = new ConcurrentHashMap<>();
+        Connector connector = new Connector("PLAINTEXT");
+        connector.onVersion(isOld::put);
+        link = new BrokerChannels(
+                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()), connector);
+        link.setLiveBrokers(TERM, List.of(registration));
+
+        await().until(() -> isOld.equals(Map.of(1, true)));
     }
 
     @Test

@@ -27,8 +27,9 @@ public record ListenerStores(BrokerConfig config, ListenerName name) {
         return ListenerValues.of(config, name);
     }
 
+    /** Whether nodes connect to each other here, with the same stores. */
     boolean isInterBroker() {
-        return name.equals(config.interBrokerListenerName());
+        return name.equals(config.interBrokerListenerName()) || name.equals(config.controllerListenerName());
     }
 
     Optional<String> advertisedHost() {

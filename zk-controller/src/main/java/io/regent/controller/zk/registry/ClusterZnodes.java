@@ -11,6 +11,7 @@ import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.ControllerEpochZnode;
+import io.regent.metadata.znode.ControllerListingZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.PersistentZnodes;
@@ -47,6 +48,15 @@ public final class ClusterZnodes {
     /** Creates the missing ones of the persistent znodes that each Kafka broker creates when it starts. */
     public CompletableFuture<Void> createRoots() {
         return create(PersistentZnodes.PATHS);
+    }
+
+    /** Whether a node is registered at this path. The listing of a controller-only node is no registration. */
+    public CompletableFuture<Boolean> isRegistered(String path) {
+        return RetriedCall.call(
+                session,
+                handle -> handle.read(path)
+                        .thenApply(found -> found.filter(znode -> !ControllerListingZnode.matches(znode.data()))
+                                .isPresent()));
     }
 
     /** Whether this znode exists. */

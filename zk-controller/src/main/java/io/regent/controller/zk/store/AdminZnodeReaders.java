@@ -11,6 +11,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigZnode;
+import io.regent.metadata.znode.ControllerListingZnode;
 import io.regent.metadata.znode.IsrChangeZnode;
 import io.regent.metadata.znode.LogDirEventZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
@@ -108,10 +109,26 @@ record AdminZnodeReaders(ZnodeReader reader, int brokerId) {
 
     /** The valid registrations under {@code /brokers/ids} or a similar parent. */
     CompletableFuture<List<BrokerRegistration>> registrations(ZkHandle handle, String parent) {
+        return registered(handle, parent).thenApply(Registered::nodes);
+    }
+
+    /** @param listedControllers the ids of the children that are no registrations, see {@link ControllerListingZnode} */
+    record Registered(List<BrokerRegistration> nodes, Set<Integer> listedControllers) {}
+
+    CompletableFuture<Registered> registered(ZkHandle handle, String parent) {
+        Set<Integer> listed = new TreeSet<>();
         return reader.readChildren(handle, parent, znode -> {
                     int id = BrokerZnode.brokerId(znode.path().substring(parent.length() + 1));
+                    if (ControllerListingZnode.matches(znode.data())) {
+                        listed.add(id);
+                    }
                     return BrokerZnode.decode(id, znode.data(), znode.czxid());
                 })
-                .thenApply(found -> found.stream().map(Found::content).toList());
+                .thenApply(found -> new Registered(
+                        found.stream()
+                                .map(Found::content)
+                                .filter(node -> !listed.contains(node.id()))
+                                .toList(),
+                        listed));
     }
 }

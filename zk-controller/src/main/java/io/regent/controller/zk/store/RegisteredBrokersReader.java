@@ -24,11 +24,13 @@ record RegisteredBrokersReader(ZnodeReader reader, AdminZnodeReaders registratio
      */
     CompletableFuture<StoreEvent.BrokersObserved> read(ZkHandle handle) {
         return registrations
-                .registrations(handle, BrokerZnode.PARENT)
-                .thenCompose(brokers -> handle.children(RegistrationMarkZnode.PARENT)
+                .registered(handle, BrokerZnode.PARENT)
+                .thenCompose(found -> handle.children(RegistrationMarkZnode.PARENT)
                         .thenCompose(names -> marks(handle, names)
                                 .thenApply(marks -> new StoreEvent.BrokersObserved(
-                                        withMarks(brokers, marks), deregistered(brokers, names)))));
+                                        withMarks(found.nodes(), marks),
+                                        deregistered(found.nodes(), names),
+                                        found.listedControllers()))));
     }
 
     private CompletableFuture<List<Found<Optional<RegistrationMark>>>> marks(ZkHandle handle, List<String> names) {

@@ -17,6 +17,7 @@ import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.RegistrationMarks;
 import io.regent.controller.zk.registry.SilenceReporter;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
@@ -61,6 +62,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     private final ControllerWatches watches;
     private final SilenceReporter silence;
     private final DeletionMarkers deletionMarkers;
+    private final ControllerListing listing;
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.controller", "KafkaController");
 
     private Consumer<StoreEvent> listener = event -> {};
@@ -94,6 +96,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         this.election = new ControllerElection(brokerId, session, idIsOurs, badZnodes, new Outcome());
         this.topicCache = new TopicCache(session, badZnodes, newTopicId, new CacheListener());
         this.deletionMarkers = new DeletionMarkers(topicCache, this::report);
+        this.listing = new ControllerListing(session);
         this.silence = new SilenceReporter(session, brokerId);
         this.watches = new ControllerWatches(
                 session,
@@ -125,6 +128,16 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             started = true;
             session.handle().ifPresent(this::begin);
         });
+    }
+
+    /** This node is only a controller, and lists itself like this for brokers that need it; see {@link ControllerListing}. */
+    public void listForOldBrokers(BrokerRegistration self) {
+        session.thread().execute(() -> listing.listAs(self));
+    }
+
+    /** A connection to this broker has shown its version. */
+    public void brokerVersionFound(int brokerId, boolean isBeforeKafka3) {
+        session.thread().execute(() -> listing.versionFound(brokerId, isBeforeKafka3));
     }
 
     /** The number of partitions in the topic cache; 0 while it is still reading. */
@@ -206,6 +219,9 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 return;
             }
             endTerm();
+            // The listing goes first, so that the next controller never sees it. If it is gone already, /controller
+            // must still go.
+            listing.removal().forEach(op -> remove(guarded(term.epochVersion(), List.of(op))));
             // If the removal fails, the next election of this session replaces the znode.
             remove(guarded(term.epochVersion(), List.of(Op.delete(ControllerZnode.PATH, -1))));
         });
@@ -276,6 +292,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         session.thread().execute(() -> {
             closed = true;
             watches.stop();
+            listing.close();
             topicCache.close();
             election.cancel();
             session.removeListener(this);
@@ -488,6 +505,14 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             case StoreEvent.EpochObserved(int epoch) -> {
                 election.epochSeen(epoch);
                 report(event);
+            }
+            case StoreEvent.BrokersObserved brokers -> {
+                report(event);
+                listing.brokersObserved(brokers);
+            }
+            case StoreEvent.ControllerObserved controller -> {
+                report(event);
+                listing.check();
             }
             default -> report(event);
         }

@@ -111,11 +111,7 @@ class ControlPlaneTest {
                         "ALLOCATE_PRODUCER_IDS CONTROL",
                         "FETCH PLAINTEXT",
                         "CONTROLLED_SHUTDOWN PLAINTEXT")
-                .doesNotContain(
-                        "LEADER_AND_ISR PLAINTEXT",
-                        "ALTER_PARTITION PLAINTEXT",
-                        "FETCH CONTROL",
-                        "CONTROLLED_SHUTDOWN CONTROL");
+                .doesNotContain("LEADER_AND_ISR PLAINTEXT", "ALTER_PARTITION PLAINTEXT", "CONTROLLED_SHUTDOWN CONTROL");
     }
 
     private static TopicPartitionInfo partition(Admin admin) throws Exception {

@@ -54,7 +54,7 @@ final class BrokerSurveyor implements BrokerConnection.Listener {
                         at -> loop.execute(() -> surveyor.connect(loop, at, settings)),
                         () -> surveyor.fail(
                                 Cause.NO_LISTENER,
-                                "it needs " + settings.listenerName() + " with security protocol "
+                                "it needs " + connector.listenerName() + " with security protocol "
                                         + connector.protocol() + ", and the broker has " + listeners(broker)));
         return surveyor.result;
     }

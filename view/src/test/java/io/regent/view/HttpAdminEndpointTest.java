@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.AdminEndpoint;
+import io.regent.controller.fitness.Finding;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -16,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.metrics.Measurable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -104,6 +106,21 @@ class HttpAdminEndpointTest {
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 " + status);
         }
+    }
+
+    @Test
+    void theClusterSaysWhyTheNodeStandsBack() throws Exception {
+        cluster.findings = List.of(new Finding(
+                "not-authorized",
+                Finding.Level.ERROR,
+                "Denied.",
+                Optional.of("super.users"),
+                List.of(3, 2),
+                "Allow it."));
+
+        assertThat(json("/cluster").at("/findings").toString().replace('"', '\''))
+                .isEqualTo("[{'code':'not-authorized','level':'error','message':'Denied.','key':'super.users',"
+                        + "'nodes':[2,3],'remedy':'Allow it.'}]");
     }
 
     @Test

@@ -5,6 +5,8 @@ import static io.regent.controller.fitness.GivenSurveys.with;
 import static io.regent.controller.fitness.GivenSurveys.withoutSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.yammer.metrics.core.Gauge;
+import com.yammer.metrics.core.MetricName;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
@@ -24,6 +26,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.junit.jupiter.api.Test;
 
 /** A node stands back from a cluster that it cannot serve. */
@@ -95,6 +99,12 @@ class UnfitNodeTest extends LoopFixture {
         }
     }
 
+    private static Object errorsInMetric() {
+        MetricName name =
+                new KafkaMetricsGroup("kafka.controller", "KafkaController").metricName("FitnessErrorCount", Map.of());
+        return ((Gauge<?>) KafkaYammerMetrics.defaultRegistry().allMetrics().get(name)).value();
+    }
+
     private List<String> findings() {
         return loop.status().findings().stream().map(Finding::code).toList();
     }
@@ -127,6 +137,7 @@ class UnfitNodeTest extends LoopFixture {
         pass(60_000);
         assertThat(store.takenOverFrom).isEmpty();
         assertThat(findings()).containsExactly("broker-too-old");
+        assertThat(errorsInMetric()).isEqualTo(1);
         assertThat(link.surveyed).as("once for each registration").containsExactly(1, 2, 3);
 
         found.clear();
@@ -165,6 +176,7 @@ class UnfitNodeTest extends LoopFixture {
         join(Candidacy.PREFERRED);
         assertThat(store.takenOverFrom).containsExactly(1);
         assertThat(findings()).containsExactly("settings-unknown");
+        assertThat(errorsInMetric()).isEqualTo(0);
     }
 
     @Test

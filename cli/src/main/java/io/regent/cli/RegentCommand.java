@@ -1,5 +1,6 @@
 package io.regent.cli;
 
+import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,8 @@ final class RegentCommand implements Runnable {
 
     /** All commands, in the order of the help. */
     static List<Object> subcommands() {
-        List<Object> all = new ArrayList<>(List.of(new ZooKeeperCommand(), new BrokerCommand(), new ClusterCommand()));
+        List<Object> all = new ArrayList<>(
+                List.of(new ZooKeeperCommand(), new BrokerCommand(), new CheckCommand(), new ClusterCommand()));
         all.addAll(LabJar.commands());
         all.addAll(List.of(new PrepareCommand(), new HelpCommand()));
         return all;

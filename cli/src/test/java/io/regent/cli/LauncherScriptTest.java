@@ -130,6 +130,14 @@ class LauncherScriptTest {
     }
 
     @Test
+    void theCheckGetsTheLoginAndPlugInsOfTheNodeButNotItsJmxPort() throws Exception {
+        Map<String, String> ofNode = Map.of("KAFKA_OPTS", "-Da=1", "CLASSPATH", "/plugins/*", "JMX_PORT", "9999");
+        assertThat(run(java("25", release("25", "Any")), ofNode, "check"))
+                .contains("-Da=1", home + "/lib/cli-1.0.jar:/plugins/*", "-Xmx2g")
+                .noneMatch(line -> line.contains("jmxremote"));
+    }
+
+    @Test
     void aClusterSaysThatItsNodesCannotShareAJmxPort() throws Exception {
         assertThat(run(java("25", release("25", "Any")), Map.of("JMX_PORT", "9999"), "cluster", "up"))
                 .anyMatch(line -> line.contains("JMX_PORT"))

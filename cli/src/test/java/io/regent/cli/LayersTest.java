@@ -12,7 +12,12 @@ class LayersTest {
 
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
-        new PackageOrder("io.regent.cli.common", "io.regent.cli.node", "io.regent.cli.cluster", "io.regent.cli")
+        new PackageOrder(
+                        "io.regent.cli.common",
+                        "io.regent.cli.node",
+                        "io.regent.cli.cluster",
+                        "io.regent.cli.check",
+                        "io.regent.cli")
                 .check(classes);
     }
 }

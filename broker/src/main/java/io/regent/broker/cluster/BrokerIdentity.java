@@ -28,18 +28,24 @@ public final class BrokerIdentity {
      * @throws StartupException if there is no id and none may be generated
      */
     public static int decide(BrokerConfig config, ClusterZnodes znodes) {
+        return known(config).orElseGet(() -> StartupCalls.await(znodes.generateBrokerId(config.reservedBrokerMaxId())));
+    }
+
+    /**
+     * As {@link #decide}, but empty if the id has to be generated. Changes nothing.
+     *
+     * @throws StartupException if there is no id and none may be generated
+     */
+    public static OptionalInt known(BrokerConfig config) {
         if (config.brokerId() >= 0) {
-            return config.brokerId();
+            return OptionalInt.of(config.brokerId());
         }
         OptionalInt stored = stored(config);
-        if (stored.isPresent()) {
-            return stored.getAsInt();
-        }
-        if (!config.brokerIdGenerationEnable()) {
+        if (stored.isEmpty() && !config.brokerIdGenerationEnable()) {
             throw new StartupException(ServerConfigs.BROKER_ID_CONFIG + " is not set, and "
                     + ServerConfigs.BROKER_ID_GENERATION_ENABLE_CONFIG + " is false");
         }
-        return StartupCalls.await(znodes.generateBrokerId(config.reservedBrokerMaxId()));
+        return stored;
     }
 
     private static OptionalInt stored(BrokerConfig config) {

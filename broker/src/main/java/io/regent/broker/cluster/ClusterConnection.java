@@ -56,7 +56,8 @@ public record ClusterConnection(
         }
     }
 
-    static ZkSettings settings(BrokerConfig config) {
+    /** @throws org.apache.kafka.common.config.ConfigException if a store or the login for ZooKeeper cannot be used */
+    public static ZkSettings settings(BrokerConfig config) {
         return new ZkSettings(
                 config.zookeeperConnect(),
                 config.zookeeperSessionTimeoutMs(),
@@ -66,7 +67,7 @@ public record ClusterConnection(
     }
 
     /** Why a node cannot take part in a cluster whose {@code /controller} is a KRaft controller. */
-    static String ledByKRaft(int controllerId) {
+    public static String ledByKRaft(int controllerId) {
         return "KRaft controller " + controllerId + " leads this cluster, which is being migrated to KRaft or has been."
                 + " Regent does not support KRaft; docs/guide/leaving.md explains how to return to Apache Kafka";
     }

@@ -90,14 +90,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
             ConnectionSecurity controlSecurity) {
         ListenerName interBroker = config.interBrokerListenerName();
         Node self = node(registration, interBroker);
-        ControllerSettings controllerSettings = new ControllerSettings(
-                config.uncleanLeaderElectionEnable(),
-                config.numPartitions(),
-                (short) config.defaultReplicationFactor(),
-                config.deleteTopicEnable(),
-                config.leaderImbalancePerBrokerPercentage(),
-                protocolLevel(config),
-                config.getLong(RegentConfigs.LEADER_RECOVERY_TIMEOUT_MS_CONFIG));
+        ControllerSettings controllerSettings = controllerSettings(config);
         NodeSettings settings = new NodeSettings(
                 self.id(),
                 candidacy(config),
@@ -106,12 +99,8 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 config.autoLeaderRebalanceEnable(),
                 TimeUnit.SECONDS.toMillis(config.leaderImbalanceCheckIntervalSeconds()),
                 config.unsafeFailoverEnable());
-        LinkSettings link = new LinkSettings(
-                self.id(),
-                interBroker.value(),
-                config.controllerSocketTimeoutMs(),
-                config.getInt(SocketServerConfigs.SOCKET_REQUEST_MAX_BYTES_CONFIG),
-                config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
+        LinkSettings link =
+                linkSettings(config, self.id(), config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
         ZkStore store = new ZkStore(cluster.session(), self.id(), nodeRegistration::isRegistered);
         store.prepare();
         Connector connector =
@@ -153,6 +142,28 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 .shortVersion()
                 .split("\\.", -1);
         return ProtocolLevel.of(Integer.parseInt(release[0]), Integer.parseInt(release[1]));
+    }
+
+    public static ControllerSettings controllerSettings(BrokerConfig config) {
+        return new ControllerSettings(
+                config.uncleanLeaderElectionEnable(),
+                config.numPartitions(),
+                (short) config.defaultReplicationFactor(),
+                config.deleteTopicEnable(),
+                config.leaderImbalancePerBrokerPercentage(),
+                protocolLevel(config),
+                config.getLong(RegentConfigs.LEADER_RECOVERY_TIMEOUT_MS_CONFIG));
+    }
+
+    /** @param unregistered see {@link LinkSettings} */
+    public static LinkSettings linkSettings(
+            BrokerConfig config, int nodeId, Optional<BrokerRegistration> unregistered) {
+        return new LinkSettings(
+                nodeId,
+                config.interBrokerListenerName().value(),
+                config.controllerSocketTimeoutMs(),
+                config.getInt(SocketServerConfigs.SOCKET_REQUEST_MAX_BYTES_CONFIG),
+                unregistered);
     }
 
     private static Node node(BrokerRegistration registration, ListenerName listener) {

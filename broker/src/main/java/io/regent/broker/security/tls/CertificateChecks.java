@@ -18,7 +18,7 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 /** Finds what is wrong with the key stores and trust stores of a broker's listeners. Reads the files; any thread. */
 public final class CertificateChecks {
     /** Long enough to get a certificate by a manual process. */
-    static final Duration WARNING_PERIOD = Duration.ofDays(30);
+    public static final Duration WARNING_PERIOD = Duration.ofDays(30);
 
     /**
      * @param fatal whether a broker does not start with it, neither Kafka's nor Regent's

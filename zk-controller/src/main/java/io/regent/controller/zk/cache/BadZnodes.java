@@ -4,6 +4,8 @@ import io.regent.metadata.znode.BadZnodeException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +46,11 @@ public final class BadZnodes {
                     .toList()
                     .forEach(this::resolved);
         }
+    }
+
+    /** Why each znode cannot be parsed, by path. */
+    public SortedMap<String, String> reasons() {
+        return new TreeMap<>(reasons);
     }
 
     public int count() {

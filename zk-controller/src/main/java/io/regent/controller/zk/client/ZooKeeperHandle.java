@@ -15,6 +15,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.WatcherType;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 
 /**
@@ -148,6 +149,23 @@ final class ZooKeeperHandle implements ZkHandle {
                         complete(future, List.of());
                     } else {
                         settle(future, rc, path, () -> List.copyOf(names));
+                    }
+                },
+                null);
+        return future;
+    }
+
+    /** The ACL of a znode; empty if it does not exist. */
+    CompletableFuture<Optional<List<ACL>>> acl(String path) {
+        CompletableFuture<Optional<List<ACL>>> future = timedCall();
+        zooKeeper.getACL(
+                path,
+                null,
+                (rc, p, ctx, acl, stat) -> {
+                    if (rc == Code.NONODE.intValue()) {
+                        complete(future, Optional.empty());
+                    } else {
+                        settle(future, rc, path, () -> Optional.of(List.copyOf(acl)));
                     }
                 },
                 null);

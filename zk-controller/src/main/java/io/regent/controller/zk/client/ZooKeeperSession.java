@@ -72,12 +72,17 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
      * @throws ZkUnreachableException when ZooKeeper does not respond in time, or the TLS handshake or the login fails
      */
     public void connect() {
+        connect(true);
+    }
+
+    void connect(boolean createsChroot) {
         try {
             requireValid(settings);
             thread.execute(this::open);
             ZkHandle first = Refusals.await(
                     firstSession, settings.connect(), settings.security(), settings.connectionTimeoutMs());
-            if (!settings.chroot().isEmpty()
+            if (createsChroot
+                    && !settings.chroot().isEmpty()
                     && first.read("/")
                             .get(settings.connectionTimeoutMs(), TimeUnit.MILLISECONDS)
                             .isEmpty()) {

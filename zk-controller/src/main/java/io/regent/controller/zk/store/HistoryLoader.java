@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
@@ -37,12 +38,21 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
 
     /** The history without the zxids of states. Creates the znodes that the term writes to, if they are missing. */
     CompletableFuture<StoredHistory> load() {
+        return load(this::createRoots);
+    }
+
+    /** As {@link #load}, but assumes that missing znodes could be created. */
+    CompletableFuture<StoredHistory> read() {
+        return load(() -> CompletableFuture.completedFuture(true));
+    }
+
+    private CompletableFuture<StoredHistory> load(Supplier<CompletableFuture<Boolean>> ifRootsAreMissing) {
         CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(ROOTS);
         CompletableFuture<SortedMap<PartitionGroup, LeaderClaimsZnode.Content>> claims =
                 handle.children(LeaderClaimsZnode.PARENT).thenCompose(this::claims);
         return roots.thenCompose(read -> (read.stream().allMatch(Optional::isPresent)
                         ? CompletableFuture.completedFuture(true)
-                        : createRoots())
+                        : ifRootsAreMissing.get())
                 .thenCombine(
                         claims,
                         (isWritable, found) ->

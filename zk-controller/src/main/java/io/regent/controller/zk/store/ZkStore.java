@@ -490,13 +490,17 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             return;
         }
         topicCache.activate();
-        report(new StoreEvent.Loaded(
-                committer.term(),
-                watches.addTo(topicCache.topics()),
-                topicCache.proposedTopicIds(),
-                topicCache.unreadable(),
-                history.get().with(topicCache.stateZxids())));
+        report(loaded(committer.term(), topicCache, watches, history.get()));
         watches.reportRequests();
+    }
+
+    static StoreEvent.Loaded loaded(Term term, TopicCache topics, ControllerWatches watches, StoredHistory history) {
+        return new StoreEvent.Loaded(
+                term,
+                watches.addTo(topics.topics()),
+                topics.proposedTopicIds(),
+                topics.unreadable(),
+                history.with(topics.stateZxids()));
     }
 
     private void reportWatched(StoreEvent event) {
@@ -518,7 +522,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         }
     }
 
-    private static TopicId randomTopicId() {
+    static TopicId randomTopicId() {
         Uuid id = Uuid.randomUuid();
         return new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }

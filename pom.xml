@@ -30,6 +30,8 @@
     <module>it-tests/peers/kafka-3.9</module>
     <module>it-tests/peers/streams-3.9</module>
     <module>it-tests/peers/kafka-3.0</module>
+    <module>it-tests/peers/kafka-2.8</module>
+    <module>it-tests/peers/kafka-2.4</module>
     <module>it-tests/peers/clients-4</module>
     <module>it-tests/peers/clients-old</module>
     <module>it-tests</module>

@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Regent :: peers :: kafka-3.0</name>
-  <description>Apache Kafka 3.0, the oldest line that Regent rules: its broker</description>
+  <description>Apache Kafka 3.0, the oldest line that runs beside Regent's brokers: its broker</description>
 
   <dependencies>
     <dependency>

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.NodeStarter;
+import io.regent.cli.node.RegentJvm;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
@@ -68,6 +71,15 @@ final class ControllerNode implements AutoCloseable {
                 "zookeeper.connection.timeout.ms=" + ItCluster.TIMEOUT.toMillis(),
                 "offsets.topic.num.partitions=5",
                 "offsets.topic.replication.factor=" + cluster.local().brokers().size());
+    }
+
+    /** Runs {@code regent check} on its properties file, with these {@code KEY=VALUE} as overrides. */
+    PeerProcess.Result check(String... overrides) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("check", properties.toString()));
+        for (String override : overrides) {
+            arguments.addAll(List.of("--override", override));
+        }
+        return PeerProcess.run(RegentJvm.command(List.of("-Xmx512m"), arguments.toArray(String[]::new)), "");
     }
 
     /** Starts it, and waits until it is the active controller. */

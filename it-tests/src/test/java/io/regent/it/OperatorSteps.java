@@ -137,10 +137,11 @@ final class OperatorSteps implements AutoCloseable {
 
     /** Stops a broker by a controlled shutdown, which must move its leaders away first, and starts it again. */
     void shutDownAndRestart(int broker, AckedLoad load) throws Exception {
+        int loggedBefore = cluster.nodes().logOf(broker).length();
         cluster.nodes().shutDown(broker);
         // Without a controlled shutdown others would lead as well, after the end of its session.
-        assertThat(cluster.nodes().logOf(broker))
-                .as("the message of Regent, Kafka 3.9 or Kafka 3.0 after a controlled shutdown")
+        assertThat(cluster.nodes().logOf(broker).substring(loggedBefore))
+                .as("the message of Regent, Kafka 3.9 or an older Kafka after a controlled shutdown")
                 .containsAnyOf(
                         "The controller has moved all leaders away",
                         "Controlled shutdown request returned successfully",

@@ -39,7 +39,11 @@ class ZnodeCodecTest {
         String path = line.substring(0, line.indexOf(' '));
         String data = line.substring(line.indexOf(' ') + 1);
 
-        assertThat(string(Codecs.rewrite(path, bytes(data)))).isEqualTo(data);
+        // The one difference: a topic without an id gets the version of Kafka before 2.8. No release reads the number.
+        boolean isTopicWithoutId = data.contains("\"adding_replicas\"") && !data.contains("\"topic_id\"");
+        String expected = isTopicWithoutId ? data.replace("\"version\":3", "\"version\":2") : data;
+
+        assertThat(string(Codecs.rewrite(path, bytes(data)))).isEqualTo(expected);
     }
 
     @ParameterizedTest

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,6 +122,9 @@ class PreferredTermTest {
                 "{\"controller_epoch\":1,\"leader\":1,\"version\":1,\"leader_epoch\":4,\"isr\":[1]}");
         Node broker = broker(1);
         awaitActive(broker);
+        // The first term raises the leader epoch, as the broker has registered after the state was written.
+        await().atMost(PATIENCE)
+                .until(() -> !broker.listener().all(LeaderAndIsrRequest.class).isEmpty());
         String before = zk.read("/brokers/topics/orders/partitions/0/state");
 
         Node preferred = preferred(9);

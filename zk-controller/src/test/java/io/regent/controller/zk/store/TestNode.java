@@ -36,12 +36,16 @@ record TestNode(
 
     /** Starts a registered node that runs for controller. It stops with the fixture. */
     static TestNode start(ZkFixture zk, int id) throws Exception {
+        return start(zk, id, SETTINGS);
+    }
+
+    static TestNode start(ZkFixture zk, int id, ControllerSettings settings) throws Exception {
         FakeBroker broker = zk.own(new FakeBroker());
         ZooKeeperSession session = zk.session("node-" + id);
         BrokerRegistrar registrar = new BrokerRegistrar(session, BrokerZnode.PARENT, epoch -> {});
         registrar.register(registration(id, broker.port())).get(10, TimeUnit.SECONDS);
         ControllerNode controller = zk.own(new ControllerNode(
-                new NodeSettings(id, Candidacy.ORDINARY, false, SETTINGS, false, 300_000),
+                new NodeSettings(id, Candidacy.ORDINARY, false, settings, false, 300_000),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
                         new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()),

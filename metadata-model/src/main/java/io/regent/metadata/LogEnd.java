@@ -3,10 +3,12 @@ package io.regent.metadata;
 /**
  * Where the log of a replica ends.
  *
- * @param epoch the leader epoch of the last record; -1 if the log has no record with an epoch, or the broker does not report it
+ * @param epoch the leader epoch of the last record; -1 if the log has no record with an epoch; or {@link #EPOCH_NOT_REPORTED}
  * @param offset the log end offset
  */
 public record LogEnd(int epoch, long offset) {
+    /** The broker is older than Kafka 2.7, or does not let the controller read the topic. */
+    public static final int EPOCH_NOT_REPORTED = -2;
 
     /** By epoch, then by offset. By offset alone if an epoch is unknown, as after retention has deleted all records. */
     public boolean isLongerThan(LogEnd other) {

@@ -161,7 +161,7 @@ final class LongestLogElection {
     }
 
     /**
-     * Whether an entitled replica has records that another log could beat only by its offset, as brokers before Kafka 2.7 report no
+     * Whether an entitled replica has records that another log could beat only by its offset, because a broker does not report
      * epochs. The higher offset may be that of a former leader, with records that were never committed.
      */
     private boolean lacksEpochs(LogComparison comparison, Replicas contenders) {
@@ -169,8 +169,7 @@ final class LongestLogElection {
         return entitled.stream().anyMatch(hasRecords)
                 && contenders.stream()
                         .filter(hasRecords)
-                        .anyMatch(id -> end(comparison, id).orElseThrow().epoch() < 0
-                                && image.broker(id).orElseThrow().hasProtocolBefore27());
+                        .anyMatch(id -> end(comparison, id).orElseThrow().epoch() == LogEnd.EPOCH_NOT_REPORTED);
     }
 
     /**

@@ -56,6 +56,6 @@ record EpochSearch(long endOffset, int low, int high, boolean hasRecords) {
 
     /** The broker does not report its epochs. */
     EpochSearch refused() {
-        return new EpochSearch(endOffset, NO_EPOCH, NO_EPOCH, hasRecords);
+        return new EpochSearch(endOffset, LogEnd.EPOCH_NOT_REPORTED, LogEnd.EPOCH_NOT_REPORTED, hasRecords);
     }
 }

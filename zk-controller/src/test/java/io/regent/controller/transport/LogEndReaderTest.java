@@ -26,7 +26,8 @@ class LogEndReaderTest {
     void aBrokerBeforeKafka27ReportsAnOffsetWithoutAnEpoch() {
         try (BrokerConnection broker = new Kafka24()) {
             assertThat(broker.logEnds(new TreeMap<>(Map.of(ORDERS_0, 3))))
-                    .isCompletedWithValue(new TreeMap<>(Map.of(ORDERS_0, new LogEnd(-1, END_OFFSET))));
+                    .isCompletedWithValue(
+                            new TreeMap<>(Map.of(ORDERS_0, new LogEnd(LogEnd.EPOCH_NOT_REPORTED, END_OFFSET))));
         }
     }
 

@@ -16,8 +16,10 @@ public final class AuthorizerKeys {
     /** The class of Apache Kafka whose behaviour is built in. */
     public static final String BUILT_IN = "kafka.security.authorizer.AclAuthorizer";
 
+    /** The class that older brokers use for the same ACLs. */
+    public static final String REMOVED = "kafka.security.auth.SimpleAclAuthorizer";
+
     private static final String CLASS_NAME = ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG;
-    private static final String REMOVED = "kafka.security.auth.SimpleAclAuthorizer";
     private static final String ZOOKEEPER_PREFIX = "authorizer.";
 
     /** The keys of the cluster's ZooKeeper by the keys that override them for the ACLs. */

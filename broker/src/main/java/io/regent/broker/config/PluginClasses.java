@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -73,6 +74,11 @@ public final class PluginClasses {
 
     private PluginClasses() {}
 
+    /** The keys that name plug-ins, in alphabetical order. */
+    public static Set<String> keys() {
+        return new TreeSet<>(Sets.union(REQUIRED.keySet(), OPTIONAL));
+    }
+
     /** An error for each required class that does not exist or has the wrong type. */
     public static List<String> problems(AbstractConfig config) {
         List<String> problems = new ArrayList<>();
@@ -102,7 +108,7 @@ public final class PluginClasses {
 
     /** Whether a key without a definition may be meant for a plug-in. Third-party plug-ins do not declare the keys that they read. */
     public static boolean mayRead(String key, AbstractConfig config) {
-        Set<String> plugins = Sets.union(REQUIRED.keySet(), OPTIONAL);
+        Set<String> plugins = keys();
         Stream<String> ofBroker = plugins.stream().flatMap(plugin -> named(config, plugin).stream());
         Stream<String> ofListeners = config.originals().entrySet().stream()
                 .filter(entry -> ListenerKey.parse(entry.getKey())

@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import java.io.File;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
@@ -22,6 +23,12 @@ public final class LogDirNames {
     /** {@code topic-partition.uniqueId-delete}, {@code -future} or {@code -stray}. */
     private static final Pattern MARKED =
             Pattern.compile("(\\S+-\\S+)\\.\\S+(?:" + DELETE_SUFFIX + "|" + FUTURE_SUFFIX + "|" + STRAY_SUFFIX + ")");
+
+    /**
+     * Directories in which Kafka keeps no log of a broker: the metadata of KRaft, which stays after an abandoned migration, and the
+     * cache of tiered storage.
+     */
+    private static final Set<String> IGNORED = Set.of("__cluster_metadata-0", "remote-log-index-cache");
 
     private LogDirNames() {}
 
@@ -63,6 +70,10 @@ public final class LogDirNames {
     private static String tail(TopicPartition topicPartition, String suffix) {
         String id = UUID.randomUUID().toString().replace("-", "");
         return "-" + topicPartition.partition() + "." + id + suffix;
+    }
+
+    public static boolean isIgnored(File dir) {
+        return IGNORED.contains(dir.getName());
     }
 
     public static boolean isDeleted(File dir) {

@@ -59,7 +59,9 @@ final class Check {
     private static final String OF_IMAGE =
             "ids in assignments, the znodes of topics, reassignments, throttles and the takeover";
     private static final String OF_BROKERS = "the brokers' reach, listeners, versions, rights and settings";
-    private static final String OF_CLUSTER = "ids, racks, a migration to KRaft, " + OF_BROKERS + ", " + OF_IMAGE;
+    private static final String OF_CLUSTER =
+            "ids, racks, a migration to KRaft, failure detection, plug-ins, log directories, " + OF_BROKERS + ", "
+                    + OF_IMAGE;
     private static final String OF_ZOOKEEPER = "ZooKeeper's ACLs, " + OF_CLUSTER;
     private static final int GENERATED_ID = -1;
 
@@ -117,6 +119,10 @@ final class Check {
     /** The checks that need nothing but what was read. */
     private void judge(Observation seen) {
         findings.addAll(MemberChecks.of(seen));
+        findings.addAll(SettingChecks.of(seen));
+        findings.addAll(DetectionChecks.of(seen));
+        findings.addAll(PluginChecks.of(seen));
+        findings.addAll(LogDirChecks.of(seen));
         seen.image().map(DataChecks::underWay).ifPresent(findings::addAll);
     }
 

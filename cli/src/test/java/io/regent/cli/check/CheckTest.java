@@ -103,6 +103,28 @@ class CheckTest {
     }
 
     @Test
+    void aRunningBrokerThatIsToBeReplacedIsCheckedWithItsSettingsPlugInsAndLogs() throws Exception {
+        int port = TestPorts.next();
+        cluster.startBroker(1, "PLAINTEXT", port);
+
+        Result result = cluster.check(
+                "broker.id=1",
+                AS_BROKER,
+                "listeners=PLAINTEXT://" + HOST + ":" + port,
+                "log.dirs=" + directory.resolve("logs-1"),
+                "metric.reporters=com.example.Missing",
+                "unclean.leader.election.enable=true");
+
+        assertThat(result.codes())
+                .as(result.out())
+                .contains(
+                        "ERROR setting-differs",
+                        "WARNING plugin-missing",
+                        "INFO log-dir-usable",
+                        "INFO detection-controller-killed");
+    }
+
+    @Test
     void listenersThatTheBrokersLackAreAnError() throws Exception {
         cluster.startBroker(1, "PLAINTEXT", TestPorts.next());
 

@@ -62,7 +62,12 @@ record HeartbeatState(boolean hasResponded, long respondedMs, OptionalLong waiti
 
     /** The first one is due at once. */
     boolean isHeartbeatDue(long nowMs, long timeoutMs) {
-        return waitingMs.isEmpty() && (!hasResponded || nowMs - respondedMs >= timeoutMs / REST_DIVISOR);
+        return waitingMs.isEmpty() && (!hasResponded || nowMs - respondedMs >= restMs(timeoutMs));
+    }
+
+    /** The time from a response to the next heartbeat. */
+    static long restMs(long timeoutMs) {
+        return timeoutMs / REST_DIVISOR;
     }
 
     boolean needsSecondConnection(long nowMs, long timeoutMs) {

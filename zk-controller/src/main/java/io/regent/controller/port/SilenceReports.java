@@ -19,7 +19,7 @@ public record SilenceReports(Map<Integer, Set<PeerWatch.Silent>> byWitness) {
     public static final SilenceReports NONE = new SilenceReports(Map.of());
 
     /** One witness alone may have lost its own connection. */
-    private static final int MIN_REPORTERS = 2;
+    public static final int MIN_REPORTERS = 2;
 
     public SilenceReports {
         byWitness = Map.copyOf(byWitness);

@@ -47,7 +47,7 @@ public final class DirectoryIdentity {
     }
 
     /** @throws KafkaException naming the file, what it says and what was expected */
-    static void requireMatch(File logDir, int brokerId, String clusterId) throws IOException {
+    public static void requireMatch(File logDir, int brokerId, String clusterId) throws IOException {
         Optional<MetaProperties> stored = read(logDir);
         if (stored.isEmpty()) {
             return;

@@ -38,12 +38,6 @@ import org.slf4j.LoggerFactory;
 final class LogDirectoryLoading {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectoryLoading.class);
 
-    /**
-     * Directories in which Kafka keeps no log of a broker: the metadata of KRaft, which stays after an abandoned migration, and the
-     * cache of tiered storage.
-     */
-    private static final Set<String> IGNORED = Set.of("__cluster_metadata-0", "remote-log-index-cache");
-
     private final LogManagerSettings settings;
     private final LogEnvironment environment;
     private final Function<String, LogConfig> configOf;
@@ -215,7 +209,7 @@ final class LogDirectoryLoading {
             throw new IOException("Cannot list " + directory.path());
         }
         List<File> dirs =
-                Stream.of(found).filter(dir -> !IGNORED.contains(dir.getName())).toList();
+                Stream.of(found).filter(dir -> !LogDirNames.isIgnored(dir)).toList();
         // Before anything is opened: a directory that is not a log is an operator's mistake, and is reported at once.
         dirs.forEach(LogDirNames::parse);
         return dirs;

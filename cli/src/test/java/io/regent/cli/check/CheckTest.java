@@ -137,6 +137,28 @@ class CheckTest {
     }
 
     @Test
+    void theControlPlaneListenerIsSurveyedToo() throws Exception {
+        cluster.startBroker(1, "PLAINTEXT", TestPorts.next());
+
+        Result result = cluster.check(
+                "listeners=PLAINTEXT://" + HOST + ":" + TestPorts.next() + ",CONTROL://" + HOST + ":"
+                        + TestPorts.next(),
+                "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROL:PLAINTEXT",
+                "control.plane.listener.name=CONTROL");
+
+        assertThat(result.about("broker-listener-missing")).contains("CONTROL");
+        assertThat(result.err()).contains("on listener PLAINTEXT", "on listener CONTROL");
+    }
+
+    @Test
+    void listenersAreCheckedWithTheirDynamicValues() throws Exception {
+        cluster.createRoots();
+        cluster.put("/config/brokers/9", ConfigZnode.encode(Map.of("listeners", "PLAINTEXT://" + cluster.connect())));
+
+        assertThat(cluster.check().codes()).contains("ERROR port-unavailable");
+    }
+
+    @Test
     void eachProblemOfTheConfigurationIsAFindingWithItsKey() throws Exception {
         Result result = cluster.check("num.partitions=none", "num.io.threads=0");
 

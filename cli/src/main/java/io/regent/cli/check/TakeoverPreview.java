@@ -47,7 +47,7 @@ final class TakeoverPreview {
                     "A takeover would change nothing in the "
                             + loaded.image().topics().size() + " topics and "
                             + loaded.image().partitionCount()
-                            + " partitions; of Kafka's znodes it writes only /controller and /controller_epoch.",
+                            + " partitions; of Kafka's existing znodes it changes only /controller and /controller_epoch.",
                     ""));
         } else if (!kafkas.isEmpty()) {
             findings.add(

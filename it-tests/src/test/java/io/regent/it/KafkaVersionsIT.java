@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A preferred Regent node with the role controller only joins two brokers of Apache Kafka as docs/guide/joining.md says, controls
  * them, and leaves. Each test is a row of that page's table of versions.
  */
-@Tag("long")
 class KafkaVersionsIT {
 
     private static final int KAFKA = 1;
@@ -61,6 +60,8 @@ class KafkaVersionsIT {
     @AutoClose
     private OperatorSteps operator;
 
+    private Optional<String> featuresBeforeRegent = Optional.empty();
+
     @Test
     void controlsKafka24OnZooKeeper35() throws Exception {
         startKafka(brokersOf("kafka-2.4").kafkasZooKeeper("kafka-2.4"), (nodes, broker) -> List.of());
@@ -70,6 +71,7 @@ class KafkaVersionsIT {
     }
 
     @Test
+    @Tag("long")
     void controlsKafka28WithRacks() throws Exception {
         startKafka(brokersOf("kafka-2.8").kafkasZooKeeper("kafka-2.8"), (nodes, broker) -> List.of(rackOf(broker)));
         regent = new ControllerNode(cluster.nodes(), directory);
@@ -78,6 +80,7 @@ class KafkaVersionsIT {
     }
 
     @Test
+    @Tag("long")
     void controlsKafka30WithAControlPlaneListener() throws Exception {
         startKafka(brokersOf("kafka-3.0"), (nodes, broker) -> withControlPlane(nodes.portOf(broker)));
         assertThat(new ControllerNode(cluster.nodes(), directory).check())
@@ -92,6 +95,7 @@ class KafkaVersionsIT {
     }
 
     @Test
+    @Tag("long")
     void controlsKafka39WithRacksAndProtocolVersion26() throws Exception {
         startKafka(brokersOf("kafka-3.9"), (nodes, broker) -> List.of(rackOf(broker), PROTOCOL_VERSION + "2.6"));
         regent = new ControllerNode(cluster.nodes(), directory);
@@ -100,6 +104,7 @@ class KafkaVersionsIT {
     }
 
     @Test
+    @Tag("long")
     void controlsARollingUpgradeFromKafka28To39() throws Exception {
         startKafka(brokersOf("kafka-2.8"), (nodes, broker) -> List.of(PROTOCOL_VERSION + "2.8"));
         regent = new ControllerNode(cluster.nodes(), directory);
@@ -141,7 +146,7 @@ class KafkaVersionsIT {
 
     private void joinControlAndLeave(Steps steps) throws Exception {
         operator.createTopic();
-        Optional<String> kafkasFeatures = features();
+        featuresBeforeRegent = features();
         boolean kafkaWritesTopicIds = hasTopicId(OperatorSteps.TOPIC);
         checkFindsNoErrorAndChangesNothing();
 
@@ -159,7 +164,6 @@ class KafkaVersionsIT {
                     .filteredOn(line -> line.contains("successfully elected as the controller"))
                     .as("terms of Kafka's controller: only the one before Regent joined")
                     .hasSize(1);
-            assertThat(features()).as("/feature").isEqualTo(kafkasFeatures);
             for (String topic : zooKeeper.client().getChildren("/brokers/topics", false)) {
                 assertThat(hasTopicId(topic)).as(topic + " has an id").isEqualTo(kafkaWritesTopicIds);
             }
@@ -184,6 +188,7 @@ class KafkaVersionsIT {
         operator.electPreferredLeaders();
         operator.shutDownAndRestart(KAFKA, load);
         operator.deleteTopic("moved");
+        assertThat(features()).as("/feature").isEqualTo(featuresBeforeRegent);
     }
 
     /** First the binaries, then the protocol version. Both brokers lead and follow at each stage. */
@@ -238,6 +243,7 @@ class KafkaVersionsIT {
 
     /** Stops Regent. Kafka's controller must then elect leaders, and delete and create topics, on what Regent has written. */
     private void leave() throws Exception {
+        Optional<String> regentsFeatures = features();
         regent.stop();
         assertThat(regent.awaitOtherController()).isIn(BROKERS);
         awaitControllerInMetadata(Set.copyOf(BROKERS));
@@ -248,6 +254,9 @@ class KafkaVersionsIT {
             next.deleteTopic(FIRST_USED);
             next.create("after-regent", List.of(BROKERS));
         }
+        assertThat(features())
+                .as("/feature, which Kafka's controller rewrites unless it suits its protocol version")
+                .isEqualTo(regentsFeatures);
     }
 
     private void awaitControllerInMetadata(Set<Integer> any) {

@@ -75,6 +75,7 @@ class SecuredCheckTest {
 
     @Test
     void wrongLoginsAndMissingRightsAreErrors() throws Exception {
+        assertThat(codes(LOGIN + "=" + login("broker", "wrong-secret"))).contains("ERROR login-failed");
 
         assertThat(codes(LOGIN + "=" + login("alice", "alice-secret"))).contains("ERROR not-authorized");
         assertThat(codes(ZkSecurity.JAAS_CONFIG + "=" + zooKeeperLogin("wrong-secret")))

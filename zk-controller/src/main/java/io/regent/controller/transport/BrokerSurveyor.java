@@ -36,7 +36,7 @@ final class BrokerSurveyor implements BrokerConnection.Listener {
     private final Connector connector;
     private final BrokerRegistration broker;
     private final CompletableFuture<BrokerSurvey> result = new CompletableFuture<>();
-    private BrokerConnection connection;
+    private NettyConnection connection;
 
     private BrokerSurveyor(Connector connector, BrokerRegistration broker) {
         this.connector = connector;
@@ -92,6 +92,15 @@ final class BrokerSurveyor implements BrokerConnection.Listener {
 
     @Override
     public void closed(String reason) {
+        if (connection == null) {
+            // It failed while it was opened, before any handshake.
+            fail(Cause.UNREACHABLE, reason);
+        } else {
+            connection.whenEnded(() -> failByObstacle(reason));
+        }
+    }
+
+    private void failByObstacle(String reason) {
         switch (connector.obstacles().current().get(broker.id())) {
             case Obstacle(Obstacle.Cause cause, String detail)
             when cause == Obstacle.Cause.TLS -> fail(Cause.TLS, detail);

@@ -287,6 +287,11 @@ final class NettyConnection implements BrokerConnection {
         }
     }
 
+    /** Runs the task once the connection is closed and its obstacle, if any, is recorded: a login step may still be running. */
+    void whenEnded(Runnable task) {
+        Handshake.whenClosed(channel, rejected -> task.run());
+    }
+
     private void fail(String reason) {
         if (closed) {
             return;

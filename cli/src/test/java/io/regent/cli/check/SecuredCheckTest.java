@@ -87,4 +87,18 @@ class SecuredCheckTest {
         assertThat(codes("ssl.keystore.location=" + security.authorityFile() + ".missing"))
                 .contains("ERROR certificate-problem", "UNKNOWN not-checked");
     }
+
+    @Test
+    void certificatesOfAnotherAuthorityAreAnError(@TempDir Path directory) throws Exception {
+        String[] otherStores =
+                LocalSecurity.create(directory.resolve("other"), List.of(), List.of())
+                        .brokerSettings()
+                        .entrySet()
+                        .stream()
+                        .filter(setting -> setting.getKey().startsWith("ssl."))
+                        .map(setting -> setting.getKey() + "=" + setting.getValue())
+                        .toArray(String[]::new);
+
+        assertThat(codes(otherStores)).contains("ERROR tls-failed");
+    }
 }

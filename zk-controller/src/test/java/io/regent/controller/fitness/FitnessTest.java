@@ -89,6 +89,24 @@ class FitnessTest {
     }
 
     @Test
+    void rightsThatABrokerDoesNotRevealAreUnknownAndDoNotDisqualify() {
+        BrokerSurvey known = kafka39(broker(1));
+
+        Finding finding = only(
+                CONTROLLER,
+                new BrokerSurvey(
+                        known.broker(),
+                        known.failure(),
+                        known.apis(),
+                        BrokerSurvey.Permission.UNKNOWN,
+                        known.settings()));
+
+        assertThat(finding.code()).isEqualTo("rights-unknown");
+        assertThat(finding.level()).isEqualTo(Level.UNKNOWN);
+        assertThat(Fitness.disqualifies(finding, 1)).isFalse();
+    }
+
+    @Test
     void aMigrationToKRaftDisqualifies() {
         assertDisqualified(
                 only(

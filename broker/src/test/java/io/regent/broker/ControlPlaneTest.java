@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code control.plane.listener.name}, on a listener whose security differs from the inter-broker listener's. */
 class ControlPlaneTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String KEY = "control.plane.listener.name";
     private static final String MECHANISMS = "listener.name.control.sasl.enabled.mechanisms";
 
@@ -78,7 +78,7 @@ class ControlPlaneTest {
             BrokerServer second = cluster.start(2, broker);
             cluster.start(
                     9, keys("regent.node.roles", "controller", "authorizer.class.name", Recorder.class.getName()));
-            await().atMost(PATIENCE).until(() -> second.liveBrokerIds().containsAll(List.of(1, 2, 9)));
+            await().atMost(TIMEOUT).until(() -> second.liveBrokerIds().containsAll(List.of(1, 2, 9)));
 
             try (Admin admin = TestCluster.admin(second);
                     var producer = new KafkaProducer<>(
@@ -92,11 +92,11 @@ class ControlPlaneTest {
                 producer.send(new ProducerRecord<>("orders", "replicated")).get(60, TimeUnit.SECONDS);
 
                 first.shutdown();
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .ignoreExceptions()
                         .until(() -> partition(admin).isr().size() == 1);
                 BrokerServer again = cluster.start(1, broker);
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .ignoreExceptions()
                         .until(() -> partition(admin).isr().size() == 2);
                 again.shutdown();

@@ -2,16 +2,15 @@ package io.regent.cli;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
+import io.regent.cli.common.BrokerArguments;
 import io.regent.cli.common.CommandFailure;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code regent broker}: one broker in the foreground. */
@@ -22,31 +21,18 @@ import picocli.CommandLine.Spec;
             "Both trigger a controlled shutdown: other brokers take over its partitions first."
         })
 final class BrokerCommand implements Runnable {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "FILE",
-            description = "A properties file with Kafka's broker keys (default: conf/server.properties).")
-    private Path file;
-
-    @Option(
-            names = "--override",
-            paramLabel = "KEY=VALUE",
-            description = "Override a key of the file; may be repeated.")
-    private Map<String, String> overrides = new LinkedHashMap<>();
+    @Mixin
+    private BrokerArguments arguments;
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        serve(file, overrides, spec.commandLine().getOut());
+        serve(arguments.file(), arguments.overrides(), spec.commandLine().getOut());
     }
 
-    /**
-     * Returns when the broker has stopped.
-     *
-     * @param file null for the default
-     */
+    /** Returns when the broker has stopped. */
     static void serve(Path file, Map<String, String> overrides, PrintWriter out) {
         Path located = ServerFile.locate(file, "server.properties");
         BrokerServer server = BrokerServer.start(BrokerConfig.load(located, overrides), new Halt());

@@ -103,7 +103,7 @@ public final class ConfigWarnings {
                         + String.join(" or ", prefixes));
     }
 
-    /** Whoever sets these keys believes that something is protected. */
+    /** An operator who sets these keys expects a listener to be protected. */
     private Optional<String> missingProtocol(String key) {
         Optional<ListenerKey> own = ListenerKey.parse(key);
         List<String> protocols = config.listeners().stream()

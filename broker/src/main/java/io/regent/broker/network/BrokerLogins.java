@@ -10,7 +10,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 /** Decides, once for each login, whether a connection may be a broker's. Only then can its requests use what is reserved for brokers. */
 record BrokerLogins(SecuritySettings listener, Optional<Authorizer> authorizer) {
 
-    /** Without an authorizer, whoever the inter-broker listener admits may send a controller's requests anyway. */
+    /** Without an authorizer, any client of the inter-broker listener may send a controller's requests anyway. */
     boolean includes(AuthorizableRequestContext login) {
         if (!listener.interBroker()) {
             return false;

@@ -1,16 +1,13 @@
 package io.regent.cli.check;
 
-import io.regent.cli.common.Home;
+import io.regent.cli.common.BrokerArguments;
 import io.regent.controller.fitness.Finding.Level;
 import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code regent check}: what would happen if {@code regent broker} were run with the same arguments. */
@@ -21,17 +18,8 @@ import picocli.CommandLine.Spec;
             "Takes the arguments of \"regent broker\". Exits with 1 if a finding is an error."
         })
 public final class CheckCommand implements Callable<Integer> {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "FILE",
-            description = "A properties file with Kafka's broker keys (default: conf/server.properties).")
-    private Path file;
-
-    @Option(
-            names = "--override",
-            paramLabel = "KEY=VALUE",
-            description = "Override a key of the file; may be repeated.")
-    private Map<String, String> overrides = new LinkedHashMap<>();
+    @Mixin
+    private BrokerArguments arguments;
 
     @Option(names = "--json", description = "Print the findings as JSON.")
     private boolean json;
@@ -42,10 +30,7 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
-        Report report = Check.run(
-                file == null ? Home.configuration("server.properties") : file,
-                overrides,
-                line -> err.println(Report.printable(line)));
+        Report report = Check.run(arguments.file(), arguments.overrides(), line -> err.println(Report.printable(line)));
         spec.commandLine().getOut().println(json ? report.json() : report.text());
         return report.count(Level.ERROR) > 0 ? spec.exitCodeOnExecutionException() : spec.exitCodeOnSuccess();
     }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** {@code --command-config}, for every command that connects to a broker or to ZooKeeper. Filled by the command line; one thread. */
+/** {@code --command-config}, for every command that connects to a broker or to ZooKeeper. Not thread-safe. */
 public final class CommandConfigOption {
 
     @Option(

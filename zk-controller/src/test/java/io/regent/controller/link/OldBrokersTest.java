@@ -43,7 +43,7 @@ class OldBrokersTest {
 
     private static final Term TERM = new Term(9, 5, 5);
     private static final long EPOCH = 101;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final PartitionId A0 = new PartitionId("a", 0);
     private static final PartitionId B0 = new PartitionId("b", 0);
     private static final PartitionId C0 = new PartitionId("c", 0);
@@ -78,7 +78,7 @@ class OldBrokersTest {
 
     private void deliver(PartitionSet partitions, StopReplica... stops) {
         announce(partitions, stops);
-        await().atMost(PATIENCE).until(() -> events.stream().anyMatch(LinkEvent.AllAcknowledged.class::isInstance));
+        await().atMost(TIMEOUT).until(() -> events.stream().anyMatch(LinkEvent.AllAcknowledged.class::isInstance));
     }
 
     private void assertReported(Event response) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /** The failure detector on a secured listener. Node 2 is watched; node 3 gets no heartbeats, so that node 2 can be reported. */
 class SecuredPeersTest {
     private static final long SILENCE_MS = 600;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** With their back-offs, this many attempts take longer than a peer that has never responded has. */
     private static final int ATTEMPTS = 4;
@@ -78,7 +78,7 @@ class SecuredPeersTest {
     }
 
     private static void until(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(10)).atMost(PATIENCE).until(condition);
+        await().pollInterval(Duration.ofMillis(10)).atMost(TIMEOUT).until(condition);
     }
 
     private void untilConnected() {
@@ -123,7 +123,7 @@ class SecuredPeersTest {
     @Test
     void aPeerThatRefusesTheCertificateIsNotReported() throws IOException {
         try (ServerSocket server = newServer()) {
-            server.setSoTimeout((int) PATIENCE.toMillis());
+            server.setSoTimeout((int) TIMEOUT.toMillis());
             watch(new Tls(), server.getLocalPort());
             for (int i = 0; i < ATTEMPTS; i++) {
                 try (Socket accepted = server.accept()) {
@@ -146,7 +146,7 @@ class SecuredPeersTest {
         watch(security, broker.port());
         until(() -> obstacle() != null);
 
-        await().during(Duration.ofMillis(6 * SILENCE_MS)).atMost(PATIENCE).until(reports::isEmpty);
+        await().during(Duration.ofMillis(6 * SILENCE_MS)).atMost(TIMEOUT).until(reports::isEmpty);
         assertThat(obstacle().detail()).contains("closed the connection");
     }
 
@@ -176,7 +176,7 @@ class SecuredPeersTest {
         security.whenBegun = kdc::join;
         try {
             watch(security, broker.port());
-            await().during(Duration.ofMillis(6 * SILENCE_MS)).atMost(PATIENCE).until(reports::isEmpty);
+            await().during(Duration.ofMillis(6 * SILENCE_MS)).atMost(TIMEOUT).until(reports::isEmpty);
 
             broker.close();
             until(() -> reports.stream().anyMatch(report -> report instanceof Dead dead && dead.brokerId() == 2));

@@ -12,7 +12,7 @@ final class ConfigRights {
     private ConfigRights() {}
 
     /**
-     * A resource of an unknown type passes: it is refused as invalid, whoever names it.
+     * A resource of an unknown type passes: it is rejected as invalid for every user.
      *
      * @throws AuthorizationException if the operation is not allowed
      */

@@ -73,7 +73,7 @@ public record GroupMembershipHandler(GroupRequests groups) {
         Responses.sendWhenDone(groups.sync(request.context(), body.data()), request, SyncGroupResponse::new);
     }
 
-    /** Such a request is refused whoever sends it. */
+    /** Such a request is rejected for every user. */
     private static boolean lacksProtocol(Request sync) {
         return !sync.body(SyncGroupRequest.class).areMandatoryProtocolTypeAndNamePresent();
     }

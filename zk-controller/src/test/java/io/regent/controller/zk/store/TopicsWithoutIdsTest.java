@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A whole controller over a real ZooKeeper, at a protocol version without topic ids. */
 class TopicsWithoutIdsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private ZkFixture zk;
     private TestNode node;
@@ -31,7 +31,7 @@ class TopicsWithoutIdsTest {
     void start() throws Exception {
         zk = new ZkFixture().withRoots();
         node = TestNode.start(zk, 1, new ControllerSettings(false, 1, (short) 1, true, 10, ProtocolLevel.V2_4));
-        await().atMost(PATIENCE).until(() -> image().isLive(1));
+        await().atMost(TIMEOUT).until(() -> image().isLive(1));
     }
 
     @AfterEach
@@ -48,12 +48,12 @@ class TopicsWithoutIdsTest {
         assertThat(node.createTopic("orders", 2, 1).id()).isEqualTo(TopicId.NONE);
 
         node.ask(new ControllerRequests.DeleteTopics(List.of(ControllerRequests.TopicRef.of("orders"))));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> node.createTopic("orders", 3, 1).outcome().isOk());
         // Topics are reported in order, so all readings of the other topic have been handled when this one has a
         // leader.
         zk.create(TopicZnode.path("later"), "{\"version\":1,\"partitions\":{\"0\":[1]}}");
-        await().atMost(PATIENCE).until(() -> zk.exists(PartitionStateZnode.path("later", 0)));
+        await().atMost(TIMEOUT).until(() -> zk.exists(PartitionStateZnode.path("later", 0)));
 
         assertThat(image().topic("orders").orElseThrow().partitionCount()).isEqualTo(3);
         assertThat(zk.read(TopicZnode.path("orders"))).contains("\"version\":2").doesNotContain("topic_id");
@@ -65,11 +65,11 @@ class TopicsWithoutIdsTest {
     @Test
     void aTopicThatAnotherClientDeletesIsDropped() throws Exception {
         node.createTopic("orders", 1, 1);
-        await().atMost(PATIENCE).until(() -> image().topic("orders").isPresent());
+        await().atMost(TIMEOUT).until(() -> image().topic("orders").isPresent());
 
         ZKUtil.deleteRecursive(zk.admin, TopicZnode.path("orders"));
 
-        await().atMost(PATIENCE).until(() -> image().topics().isEmpty());
+        await().atMost(TIMEOUT).until(() -> image().topics().isEmpty());
         assertThat(node.controller().knownControllerEpoch()).isOne();
     }
 }

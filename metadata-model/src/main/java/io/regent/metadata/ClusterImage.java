@@ -261,6 +261,14 @@ public final class ClusterImage {
         return ledger.protocol();
     }
 
+    public Operations operations() {
+        return ledger.operations();
+    }
+
+    public BrokerMarks marks() {
+        return operations().marks();
+    }
+
     /** Who may lead the partition besides, or despite, its ISR. */
     public LeaderClaims claims(PartitionId partition) {
         return knowledge.claims(partition);

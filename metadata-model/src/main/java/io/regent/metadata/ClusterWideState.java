@@ -23,7 +23,8 @@ record ClusterWideState(
         ZnodeCopy<ProducerIdBlock> producerIds,
         long producerIdFloor,
         ZnodeCopy<FinalizedFeatures> features,
-        ProtocolLevel protocol) {
+        ProtocolLevel protocol,
+        Operations operations) {
 
     static final ClusterWideState EMPTY = new ClusterWideState(
             HashTreePMap.empty(),
@@ -32,27 +33,56 @@ record ClusterWideState(
             ZnodeCopy.absent(),
             0,
             ZnodeCopy.absent(),
-            ProtocolLevel.NEWEST);
+            ProtocolLevel.NEWEST,
+            Operations.NONE);
 
     ClusterWideState withDeletions(PMap<String, TopicDeletion> newDeletions) {
         return new ClusterWideState(
-                newDeletions, reassignments, brokerConfig, producerIds, producerIdFloor, features, protocol);
+                newDeletions,
+                reassignments,
+                brokerConfig,
+                producerIds,
+                producerIdFloor,
+                features,
+                protocol,
+                operations);
     }
 
     ClusterWideState withReassignments(RequestedReassignments newReassignments) {
         return new ClusterWideState(
-                deletions, newReassignments, brokerConfig, producerIds, producerIdFloor, features, protocol);
+                deletions,
+                newReassignments,
+                brokerConfig,
+                producerIds,
+                producerIdFloor,
+                features,
+                protocol,
+                operations);
     }
 
     ClusterWideState withBrokerConfig(Map<String, String> newConfig) {
         return new ClusterWideState(
-                deletions, reassignments, Map.copyOf(newConfig), producerIds, producerIdFloor, features, protocol);
+                deletions,
+                reassignments,
+                Map.copyOf(newConfig),
+                producerIds,
+                producerIdFloor,
+                features,
+                protocol,
+                operations);
     }
 
     ClusterWideState withProducerIds(ZnodeCopy<ProducerIdBlock> newProducerIds) {
         long last = newProducerIds.content().orElse(ProducerIdBlock.NONE).last();
         return new ClusterWideState(
-                        deletions, reassignments, brokerConfig, newProducerIds, producerIdFloor, features, protocol)
+                        deletions,
+                        reassignments,
+                        brokerConfig,
+                        newProducerIds,
+                        producerIdFloor,
+                        features,
+                        protocol,
+                        operations)
                 .withProducerIdFloor(last == Long.MAX_VALUE ? last : last + 1);
     }
 
@@ -65,16 +95,43 @@ record ClusterWideState(
                 producerIds,
                 Math.max(producerIdFloor, floor),
                 features,
-                protocol);
+                protocol,
+                operations);
     }
 
     ClusterWideState withFeatures(ZnodeCopy<FinalizedFeatures> newFeatures) {
         return new ClusterWideState(
-                deletions, reassignments, brokerConfig, producerIds, producerIdFloor, newFeatures, protocol);
+                deletions,
+                reassignments,
+                brokerConfig,
+                producerIds,
+                producerIdFloor,
+                newFeatures,
+                protocol,
+                operations);
     }
 
     ClusterWideState withProtocol(ProtocolLevel newProtocol) {
         return new ClusterWideState(
-                deletions, reassignments, brokerConfig, producerIds, producerIdFloor, features, newProtocol);
+                deletions,
+                reassignments,
+                brokerConfig,
+                producerIds,
+                producerIdFloor,
+                features,
+                newProtocol,
+                operations);
+    }
+
+    ClusterWideState withOperations(Operations newOperations) {
+        return new ClusterWideState(
+                deletions,
+                reassignments,
+                brokerConfig,
+                producerIds,
+                producerIdFloor,
+                features,
+                protocol,
+                newOperations);
     }
 }

@@ -404,6 +404,15 @@ public final class ImageEditor {
         return this;
     }
 
+    public ImageEditor setOperations(Operations operations) {
+        ledger = ledger.withOperations(operations);
+        return this;
+    }
+
+    public Operations operations() {
+        return ledger.operations();
+    }
+
     /** Whether the topic's deletion was requested, edits included. */
     public boolean isBeingDeleted(String topic) {
         return ledger.deletions().containsKey(topic);

@@ -3,11 +3,12 @@ package io.regent.controller;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.MinIsrOverrides;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.OptionalInt;
 
 /** The {@code min.insync.replicas} that a broker applies to a topic. Pure. */
-final class MinIsr {
+public final class MinIsr {
 
     private MinIsr() {}
 
@@ -21,5 +22,13 @@ final class MinIsr {
                 .map(MinIsrOverrides::in)
                 .orElse(OptionalInt.empty());
         return own.orElseGet(() -> image.minIsrOverrides().on(brokerId).orElse(Math.max(1, known.minIsr(brokerId))));
+    }
+
+    /** The highest setting on any of these brokers, since each of them may come to lead. Not capped by the number of replicas. */
+    public static int highest(Replicas brokers, String topic, ClusterImage image) {
+        return brokers.stream()
+                .map(id -> on(id, topic, image, image.knownBrokers()))
+                .max()
+                .orElse(1);
     }
 }

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -228,13 +231,54 @@ final class Fields {
 
     static void writePartitions(JsonGenerator json, Iterable<PartitionId> partitions) throws IOException {
         json.writeNumberField("version", 1);
-        json.writeArrayFieldStart("partitions");
-        for (PartitionId partition : partitions) {
+        writeObjects(json, "partitions", partitions, partition -> write(json, partition));
+    }
+
+    /** Writes the fields of one element of an array. */
+    @FunctionalInterface
+    interface ElementWriter<T> {
+        void write(T element) throws IOException;
+    }
+
+    static <T> void writeObjects(JsonGenerator json, String name, Iterable<T> elements, ElementWriter<T> fields)
+            throws IOException {
+        json.writeArrayFieldStart(name);
+        for (T element : elements) {
             json.writeStartObject();
-            json.writeStringField("topic", partition.topic());
-            json.writeNumberField("partition", partition.partition());
+            fields.write(element);
             json.writeEndObject();
         }
         json.writeEndArray();
+    }
+
+    static void writeTexts(JsonGenerator json, String name, Iterable<String> texts) throws IOException {
+        json.writeArrayFieldStart(name);
+        for (String text : texts) {
+            json.writeString(text);
+        }
+        json.writeEndArray();
+    }
+
+    static void write(JsonGenerator json, PartitionId partition) throws IOException {
+        json.writeStringField("topic", partition.topic());
+        json.writeNumberField("partition", partition.partition());
+    }
+
+    static void write(JsonGenerator json, String name, Enum<?> constant) throws IOException {
+        json.writeStringField(name, constant.name().toLowerCase(Locale.ROOT));
+    }
+
+    /** Omits the field if it is empty. */
+    static void write(JsonGenerator json, String name, OptionalLong number) throws IOException {
+        if (number.isPresent()) {
+            json.writeNumberField(name, number.getAsLong());
+        }
+    }
+
+    /** Omits the field if it is empty. */
+    static void write(JsonGenerator json, String name, Optional<String> text) throws IOException {
+        if (text.isPresent()) {
+            json.writeStringField(name, text.get());
+        }
     }
 }

@@ -1,0 +1,64 @@
+package io.regent.metadata;
+
+import java.util.Collections;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What operators have declared about brokers. A mark outlasts restarts of the broker and of the controller. Immutable.
+ *
+ * @param maintenance brokers that lead only where no other member of the ISR can, each with the wall-clock time in milliseconds at which it was marked
+ * @param drained brokers that get no new replicas
+ */
+public record BrokerMarks(SortedMap<Integer, Long> maintenance, SortedSet<Integer> drained) {
+
+    public static final BrokerMarks NONE = new BrokerMarks(new TreeMap<>(), new TreeSet<>());
+
+    public BrokerMarks {
+        maintenance = Collections.unmodifiableSortedMap(new TreeMap<>(maintenance));
+        drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
+    }
+
+    public boolean isInMaintenance(int brokerId) {
+        return !maintenance.isEmpty() && maintenance.containsKey(brokerId);
+    }
+
+    public boolean isDrained(int brokerId) {
+        return drained.contains(brokerId);
+    }
+
+    /** The replicas in the order in which they should lead: those in maintenance last. */
+    public Replicas leaderOrder(Replicas replicas) {
+        return maintenance.isEmpty()
+                ? replicas
+                : replicas.filter(id -> !isInMaintenance(id)).union(replicas);
+    }
+
+    /** A broker that is in maintenance already keeps its time. */
+    public BrokerMarks withMaintenance(Set<Integer> brokerIds, long nowMs) {
+        SortedMap<Integer, Long> next = new TreeMap<>(maintenance);
+        brokerIds.forEach(id -> next.putIfAbsent(id, nowMs));
+        return new BrokerMarks(next, drained);
+    }
+
+    public BrokerMarks withoutMaintenance(Set<Integer> brokerIds) {
+        SortedMap<Integer, Long> next = new TreeMap<>(maintenance);
+        next.keySet().removeAll(brokerIds);
+        return new BrokerMarks(next, drained);
+    }
+
+    public BrokerMarks withDrained(Set<Integer> brokerIds) {
+        SortedSet<Integer> next = new TreeSet<>(drained);
+        next.addAll(brokerIds);
+        return new BrokerMarks(maintenance, next);
+    }
+
+    public BrokerMarks withoutDrained(Set<Integer> brokerIds) {
+        SortedSet<Integer> next = new TreeSet<>(drained);
+        next.removeAll(brokerIds);
+        return new BrokerMarks(maintenance, next);
+    }
+}

@@ -1,0 +1,39 @@
+package io.regent.metadata;
+
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What the controller must remember about a plan, because the assignments do not show it. Moves are named by their index in the plan.
+ * Immutable: holders do not change {@code settled}.
+ *
+ * @param settled the moves that are done or skipped; they are not repeated if their partition is moved again
+ * @param prepared the moves that are throttled, and begin with the next step
+ * @param started the moves that have begun; one that is back at its old replicas was cancelled by another client
+ */
+public record PlanProgress(
+        String planId, BitSet settled, SortedSet<Integer> prepared, SortedSet<Integer> started, PlanStatus status) {
+
+    /** No plan has been executed. */
+    public static final PlanProgress NONE = atStartOf("");
+
+    public PlanProgress {
+        prepared = Collections.unmodifiableSortedSet(new TreeSet<>(prepared));
+        started = Collections.unmodifiableSortedSet(new TreeSet<>(started));
+    }
+
+    private static PlanProgress atStartOf(String planId) {
+        return new PlanProgress(planId, new BitSet(), new TreeSet<>(), new TreeSet<>(), PlanStatus.NEW);
+    }
+
+    /** This progress if it belongs to the plan; otherwise the plan has not begun. */
+    public PlanProgress of(PlanHead head) {
+        return head.id().equals(planId) ? this : atStartOf(head.id());
+    }
+
+    public boolean hasEnded(PlanHead head) {
+        return of(head).status.phase().hasEnded();
+    }
+}

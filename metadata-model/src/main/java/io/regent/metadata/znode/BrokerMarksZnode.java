@@ -1,0 +1,35 @@
+package io.regent.metadata.znode;
+
+import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.Replicas;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** {@code /regent/marks}: the brokers in maintenance and the drained ones. Commands write it, with a check of its version. */
+public final class BrokerMarksZnode {
+    public static final String PATH = "/regent/marks";
+
+    private static final int FORMAT_VERSION = 1;
+
+    private BrokerMarksZnode() {}
+
+    public static byte[] encode(BrokerMarks marks) {
+        return Json.object(json -> {
+            json.writeNumberField("version", FORMAT_VERSION);
+            Fields.writeObjects(json, "maintenance", marks.maintenance().entrySet(), mark -> {
+                json.writeNumberField("id", mark.getKey());
+                json.writeNumberField("since", mark.getValue());
+            });
+            Fields.write(json, "drained", Replicas.of(marks.drained()));
+        });
+    }
+
+    public static BrokerMarks decode(byte[] data) throws BadZnodeException {
+        Tree tree = Tree.read(PATH, data, FORMAT_VERSION);
+        SortedMap<Integer, Long> maintenance = new TreeMap<>();
+        for (Tree mark : tree.objects("maintenance")) {
+            maintenance.put(mark.integer("id"), mark.number("since"));
+        }
+        return new BrokerMarks(maintenance, tree.ids("drained"));
+    }
+}

@@ -1,0 +1,125 @@
+package io.regent.controller;
+
+import io.regent.metadata.Assignment;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicId;
+import io.regent.metadata.TopicImage;
+import java.util.Optional;
+
+/** Where one move of a plan stands, by the image alone. The executor acts on it, and commands show it. Pure. */
+public sealed interface MoveState {
+
+    /** The partition has its planned replicas. */
+    record Done() implements MoveState {}
+
+    /** The move is never made. */
+    record Skipped(String reason) implements MoveState {}
+
+    /** @param obstacle why it cannot end */
+    record Running(Optional<String> obstacle) implements MoveState {}
+
+    /** It cannot begin now, but may later. */
+    record Blocked(String reason) implements MoveState {}
+
+    /** It may begin. */
+    record Ready() implements MoveState {}
+
+    static MoveState of(Move move, ClusterImage image) {
+        PartitionId partition = move.partition();
+        Optional<TopicImage> topic = image.topic(partition.topic());
+        if (topic.filter(TopicImage::isUnreadable).isPresent()
+                || image.state(partition).isUnreadable()) {
+            return new Blocked("its znode cannot be parsed");
+        }
+        Assignment assignment = image.assignment(partition);
+        if (!assignment.exists() || image.isBeingDeleted(partition.topic())) {
+            return new Skipped(
+                    topic.isEmpty() || assignment.exists()
+                            ? "the topic does not exist or is being deleted"
+                            : "the partition does not exist");
+        }
+        TopicId id = topic.orElseThrow().id();
+        if (move.topicId().isPresent() && id.isPresent() && !id.equals(move.topicId())) {
+            return new Skipped("the topic was deleted and created again");
+        }
+        if (assignment.target().equals(move.to())) {
+            return assignment.isReassigning() ? new Running(obstacle(move, image)) : arrived(assignment);
+        }
+        if (assignment.isReassigning()) {
+            return new Skipped("another client is reassigning it to " + assignment.target());
+        }
+        Replicas replicas = assignment.replicas();
+        if (!isSameSet(replicas, move.from()) && !isSameSet(replicas, move.to())) {
+            return new Skipped("its replicas are now " + replicas + ", not " + move.from());
+        }
+        return beforeStart(move, replicas, image);
+    }
+
+    private static MoveState arrived(Assignment assignment) {
+        return assignment.stopping().isEmpty() ? new Done() : new Running(Optional.empty());
+    }
+
+    private static boolean isSameSet(Replicas one, Replicas other) {
+        return one.size() == other.size() && one.containsAll(other);
+    }
+
+    private static MoveState beforeStart(Move move, Replicas replicas, ClusterImage image) {
+        if (isSameSet(replicas, move.to())) {
+            return new Ready();
+        }
+        int minIsr = MinIsr.highest(replicas.union(move.to()), move.partition().topic(), image);
+        Optional<String> unsafe = violatesMinIsr(replicas, move.to(), minIsr);
+        if (unsafe.isPresent()) {
+            return new Skipped(unsafe.get());
+        }
+        Replicas added = move.to().without(replicas);
+        Replicas lagging = move.to().without(image.state(move.partition()).isr());
+        Optional<String> reason = added.stream()
+                .filter(image.marks()::isDrained)
+                .mapToObj(id -> "broker " + id + " is drained")
+                .findFirst()
+                .or(() -> added.stream()
+                        .filter(image.marks()::isInMaintenance)
+                        .mapToObj(id -> "broker " + id + " is in maintenance")
+                        .findFirst())
+                .or(() -> obstacle(move, image))
+                .or(() -> added.isEmpty() && !lagging.isEmpty()
+                        ? Optional.of("the replica on broker " + lagging.get(0) + " is not in sync")
+                        : Optional.empty());
+        return reason.<MoveState>map(Blocked::new).orElseGet(Ready::new);
+    }
+
+    /** Why this move would weaken or stop {@code acks=all}. Brokers cap the minimum at the number of replicas, the added ones included. */
+    static Optional<String> violatesMinIsr(Replicas from, Replicas to, int minIsr) {
+        if (to.size() < Math.min(minIsr, from.size())) {
+            return Optional.of(
+                    "it would have fewer replicas (" + to.size() + ") than min.insync.replicas (" + minIsr + ")");
+        }
+        return from.size() < minIsr && !from.containsAll(to)
+                ? Optional.of("it has fewer replicas (" + from.size() + ") than min.insync.replicas (" + minIsr
+                        + "), so it would refuse acks=all during the copy; lower the topic's setting first")
+                : Optional.empty();
+    }
+
+    /** A reassignment ends only when all of its target is in sync. */
+    private static Optional<String> obstacle(Move move, ClusterImage image) {
+        for (int i = 0; i < move.to().size(); i++) {
+            int id = move.to().get(i);
+            if (!image.isLive(id)) {
+                return Optional.of("broker " + id + " is not live");
+            }
+            if (!image.isReplicaEligible(id, move.partition())) {
+                return Optional.of(
+                        image.isReplicaOnline(id, move.partition())
+                                ? "broker " + id + " is shutting down"
+                                : "the log directory on broker " + id + " has failed");
+            }
+        }
+        return image.state(move.partition()).hasLeader()
+                ? Optional.empty()
+                : Optional.of("the partition has no leader to copy from");
+    }
+}

@@ -1,0 +1,238 @@
+package io.regent.controller.zk.registry;
+
+import com.google.common.collect.Lists;
+import io.regent.controller.zk.client.RetriedCall;
+import io.regent.controller.zk.client.ZkFailure;
+import io.regent.controller.zk.client.ZkHandle;
+import io.regent.controller.zk.client.ZkSession;
+import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.client.ZnodeAcls;
+import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.Plan;
+import io.regent.metadata.PlanHead;
+import io.regent.metadata.PlanProgress;
+import io.regent.metadata.PlanStatus;
+import io.regent.metadata.ZnodeCopy;
+import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.BrokerMarksZnode;
+import io.regent.metadata.znode.ControllerEpochZnode;
+import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.KnownBrokersZnode;
+import io.regent.metadata.znode.PlanProgressZnode;
+import io.regent.metadata.znode.PlanZnodes;
+import io.regent.metadata.znode.PreferredElectionZnode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+
+/**
+ * Reads and writes plans and marks for commands, pages and healing. Each write checks the version that was read, so of two writers
+ * that have read the same state only one succeeds.
+ *
+ * <p>Thread-safe. Futures complete on the session's thread, and fail as those of {@link RetriedCall}.
+ */
+public final class OperationZnodes {
+    private static final List<String> PATHS = List.of(
+            BrokerMarksZnode.PATH,
+            PlanZnodes.HEAD,
+            PlanProgressZnode.PATH,
+            ControllerZnode.PATH,
+            ControllerEpochZnode.PATH,
+            KnownBrokersZnode.PATH);
+
+    private final ZkSession session;
+
+    /** Who would execute a plan and respect the marks. */
+    public enum ControllerKind {
+        NONE,
+        REGENT,
+        KAFKA
+    }
+
+    /**
+     * The state at one moment.
+     *
+     * @param controllerKind for a moment after its election, a Regent controller counts as Kafka's
+     * @param unreadable why znodes among these cannot be parsed; they count as empty
+     */
+    public record Stored(
+            ZnodeCopy<BrokerMarks> marksZnode,
+            ZnodeCopy<PlanHead> headZnode,
+            PlanProgress progress,
+            OptionalInt controllerId,
+            ControllerKind controllerKind,
+            List<String> unreadable) {
+
+        public BrokerMarks marks() {
+            return marksZnode.content().orElse(BrokerMarks.NONE);
+        }
+
+        /** The last plan, whether or not it has ended. */
+        public Optional<PlanHead> head() {
+            return headZnode.content();
+        }
+
+        public Optional<PlanHead> openPlan() {
+            return head().filter(head -> !progress.hasEnded(head));
+        }
+
+        /** The status of the last plan; empty until a controller has begun it. */
+        public Optional<PlanStatus> status() {
+            return head().filter(head -> head.id().equals(progress.planId())).map(head -> progress.status());
+        }
+    }
+
+    public OperationZnodes(ZkSession session) {
+        this.session = session;
+    }
+
+    public CompletableFuture<Stored> read() {
+        return RetriedCall.call(session, handle -> handle.readAll(PATHS).thenApply(OperationZnodes::stored));
+    }
+
+    private static Stored stored(List<Optional<Znode>> read) {
+        List<String> unreadable = new ArrayList<>();
+        ZnodeCopy<BrokerMarks> marks = copy(read.get(0), BrokerMarksZnode::decode, unreadable);
+        ZnodeCopy<PlanHead> head = copy(read.get(1), PlanZnodes::decodeHead, unreadable);
+        PlanProgress progress = copy(read.get(2), PlanProgressZnode::decode, unreadable)
+                .content()
+                .orElse(PlanProgress.NONE);
+        Optional<ControllerZnode.Content> controller =
+                copy(read.get(3), ControllerZnode::decode, unreadable).content();
+        Optional<Integer> epoch =
+                copy(read.get(4), ControllerEpochZnode::decode, unreadable).content();
+        // Each term of Regent's begins by writing its epoch there.
+        Optional<Integer> regentsEpoch = copy(read.get(5), KnownBrokersZnode::decode, unreadable)
+                .content()
+                .map(KnownBrokers::controllerEpoch);
+        ControllerKind kind =
+                epoch.isPresent() && epoch.equals(regentsEpoch) ? ControllerKind.REGENT : ControllerKind.KAFKA;
+        return new Stored(
+                marks,
+                head,
+                progress,
+                controller.stream().mapToInt(ControllerZnode.Content::brokerId).findFirst(),
+                controller.isEmpty() ? ControllerKind.NONE : kind,
+                unreadable);
+    }
+
+    private interface Decoder<T> {
+        T decode(byte[] data) throws BadZnodeException;
+    }
+
+    private static <T> ZnodeCopy<T> copy(Optional<Znode> znode, Decoder<T> decoder, List<String> unreadable) {
+        if (znode.isEmpty()) {
+            return ZnodeCopy.absent();
+        }
+        try {
+            return ZnodeCopy.of(decoder.decode(znode.get().data()), znode.get().version());
+        } catch (BadZnodeException e) {
+            unreadable.add(e.getMessage());
+            return ZnodeCopy.unreadable(znode.get().version());
+        }
+    }
+
+    /** Replaces the marks. False, and nothing written, if they have changed since they were read. */
+    public CompletableFuture<Boolean> setMarks(Stored read, BrokerMarks next) {
+        return swap(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(next), List.of());
+    }
+
+    /** Replaces the head of the same plan. False, and nothing written, if it has changed since it was read. */
+    public CompletableFuture<Boolean> setHead(Stored read, PlanHead next) {
+        return swap(PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(next), List.of());
+    }
+
+    /**
+     * Stores a new plan together with the marks. False if the plan or the marks have changed since they were read.
+     *
+     * @param read must have no open plan
+     */
+    public CompletableFuture<Boolean> storePlan(Stored read, Plan plan, BrokerMarks marks) {
+        if (read.openPlan().isPresent()) {
+            throw new IllegalArgumentException("plan " + read.openPlan().get().id() + " has not ended");
+        }
+        Op setMarks = write(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(marks));
+        return storeChunks(plan)
+                .thenCompose(stored ->
+                        swap(PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(plan.head()), List.of(setMarks)));
+    }
+
+    /** The chunks of a plan whose head is never written are deleted when the next plan ends. */
+    private CompletableFuture<Boolean> storeChunks(Plan plan) {
+        CompletableFuture<Boolean> stored = ensureRoot();
+        for (String parent :
+                List.of(PlanZnodes.MOVES, PlanZnodes.chunksPath(plan.head().id()))) {
+            stored = stored.thenCompose(done -> create(parent, new byte[0]));
+        }
+        Iterator<String> paths = PlanZnodes.chunkPaths(plan.head()).iterator();
+        for (List<Move> chunk : Lists.partition(plan.moves(), PlanZnodes.MOVES_PER_CHUNK)) {
+            String path = paths.next();
+            stored = stored.thenCompose(done -> create(path, PlanZnodes.encodeChunk(chunk)));
+        }
+        return stored;
+    }
+
+    private CompletableFuture<Boolean> ensureRoot() {
+        return create("/regent", new byte[0]);
+    }
+
+    /**
+     * Has the controller elect the preferred leaders of these partitions, whether it is Regent's or Kafka's. False if an earlier request
+     * is still pending.
+     *
+     * @param partitions at most {@link PlanZnodes#MOVES_PER_CHUNK}
+     */
+    public CompletableFuture<Boolean> requestPreferredElections(List<PartitionId> partitions) {
+        return create(PreferredElectionZnode.PATH, PreferredElectionZnode.encode(partitions));
+    }
+
+    /** False if the znode exists. */
+    private CompletableFuture<Boolean> create(String path, byte[] data) {
+        return RetriedCall.call(
+                session, handle -> applied(handle, List.of(ZnodeAcls.create(path, data, CreateMode.PERSISTENT))));
+    }
+
+    /** A repeated write conflicts with the one whose reply was lost, so the znode's content decides. */
+    private CompletableFuture<Boolean> swap(String path, ZnodeCopy<?> read, byte[] data, List<Op> others) {
+        List<Op> ops = Stream.concat(Stream.of(write(path, read, data)), others.stream())
+                .toList();
+        return ensureRoot()
+                .thenCompose(created -> RetriedCall.call(
+                        session,
+                        handle -> applied(handle, ops)
+                                .thenCompose(done -> done
+                                        ? CompletableFuture.completedFuture(true)
+                                        : handle.read(path)
+                                                .thenApply(found -> found.filter(
+                                                                znode -> Arrays.equals(znode.data(), data))
+                                                        .isPresent()))));
+    }
+
+    private static Op write(String path, ZnodeCopy<?> read, byte[] data) {
+        return read.exists()
+                ? Op.setData(path, data, read.version())
+                : ZnodeAcls.create(path, data, CreateMode.PERSISTENT);
+    }
+
+    private static CompletableFuture<Boolean> applied(ZkHandle handle, List<Op> ops) {
+        return handle.multi(ops).handle((results, thrown) -> {
+            if (thrown != null
+                    && !ZkFailure.of(thrown).is(Code.NODEEXISTS)
+                    && !ZkFailure.of(thrown).is(Code.BADVERSION)) {
+                throw ZkFailure.of(thrown);
+            }
+            return thrown == null;
+        });
+    }
+}

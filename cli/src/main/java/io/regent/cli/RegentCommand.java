@@ -2,6 +2,7 @@ package io.regent.cli;
 
 import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
+import io.regent.cli.replicas.ReplicasCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +32,12 @@ final class RegentCommand implements Runnable {
 
     /** All commands, in the order of the help. */
     static List<Object> subcommands() {
-        List<Object> all = new ArrayList<>(
-                List.of(new ZooKeeperCommand(), new BrokerCommand(), new CheckCommand(), new ClusterCommand()));
+        List<Object> all = new ArrayList<>(List.of(
+                new ZooKeeperCommand(),
+                new BrokerCommand(),
+                new CheckCommand(),
+                new ClusterCommand(),
+                new ReplicasCommand()));
         all.addAll(LabJar.commands());
         all.addAll(List.of(new PrepareCommand(), new HelpCommand()));
         return all;

@@ -2,6 +2,7 @@ package io.regent.cli.check;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.cli.common.Terminal;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
 import java.io.IOException;
@@ -10,16 +11,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The findings of a check, the most serious first, for people and for scripts. Immutable. */
 record Report(List<Finding> findings) {
     private static final String INDENT = " ".repeat(9);
-
-    /** Characters that a terminal would act on, or that reorder the text. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     Report {
         findings = findings.stream()
@@ -46,7 +42,7 @@ record Report(List<Finding> findings) {
         }
         lines.add("Errors: %s, not checked: %s, warnings: %s. %s"
                 .formatted(count(Level.ERROR), count(Level.UNKNOWN), count(Level.WARNING), verdict()));
-        return lines.stream().map(Report::printable).collect(Collectors.joining(System.lineSeparator()));
+        return lines.stream().map(Terminal::printable).collect(Collectors.joining(System.lineSeparator()));
     }
 
     private String verdict() {
@@ -54,14 +50,6 @@ record Report(List<Finding> findings) {
             return "Do not start this node yet.";
         }
         return count(Level.UNKNOWN) > 0 ? "The check is incomplete." : "This node can join.";
-    }
-
-    /** Escapes what is not plain text, since anyone who can write to ZooKeeper chooses the names in a message. */
-    static String printable(String text) {
-        return UNPRINTABLE
-                .matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(
-                        "\\u%04x".formatted(found.group().codePointAt(0))));
     }
 
     String json() {

@@ -1,0 +1,142 @@
+package io.regent.cli.common;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Sizes, rates and durations as people type and read them. MB is 10^6 bytes, MiB 2^20. Stateless. */
+public final class Units {
+    private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?) *(?:([kmgtp])(i?))?b?");
+    private static final Pattern DURATION_PART = Pattern.compile(" *(\\d+(?:\\.\\d+)?) *(ms|s|min|m|h|d)");
+    private static final String PREFIXES = "kmgtp";
+    private static final List<String> SYMBOLS = List.of("kB", "MB", "GB", "TB", "PB", "EB");
+    private static final Map<String, Long> MILLISECONDS =
+            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
+
+    private Units() {}
+
+    /** For an option in bytes per second, such as 50MB or 50MB/s. */
+    public static final class RateConverter implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return parseRate(text);
+        }
+    }
+
+    /** For an option in bytes per second, which is empty for "none". */
+    public static final class LimitConverter implements ITypeConverter<OptionalLong> {
+        @Override
+        public OptionalLong convert(String text) {
+            return normalized(text).equals("none") ? OptionalLong.empty() : OptionalLong.of(parseRate(text));
+        }
+    }
+
+    /** For an option such as 30s, 5m or 1h30m. */
+    public static final class DurationConverter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return parseDuration(text);
+        }
+    }
+
+    /** @throws TypeConversionException unless this is a size of at least one byte, with or without "/s" */
+    public static long parseRate(String text) {
+        Matcher size = SIZE.matcher(normalized(text).replaceFirst(" */ *s$", ""));
+        // Without a unit, 1.000 may mean a thousand.
+        if (!size.matches() || (size.group(2) == null && size.group(1).contains("."))) {
+            throw invalid(text, "is not a rate in bytes per second, such as 50MB, 1.5GiB/s, 500k or 1000000");
+        }
+        BigDecimal unit = size.group(2) == null
+                ? BigDecimal.ONE
+                : BigDecimal.valueOf(size.group(3).isEmpty() ? 1000 : 1024).pow(PREFIXES.indexOf(size.group(2)) + 1);
+        long bytes = whole(new BigDecimal(size.group(1)).multiply(unit), text);
+        if (bytes == 0) {
+            throw invalid(text, "is less than one byte per second");
+        }
+        return bytes;
+    }
+
+    /** @throws TypeConversionException unless this is 0, or one or more numbers with a unit each */
+    public static Duration parseDuration(String text) {
+        String typed = normalized(text);
+        if (typed.equals("0")) {
+            return Duration.ZERO;
+        }
+        Matcher part = DURATION_PART.matcher(typed);
+        BigDecimal ms = BigDecimal.ZERO;
+        do {
+            if (!part.lookingAt()) {
+                throw invalid(text, "is not a duration with a unit, such as 500ms, 30s, 5m or 1h30m");
+            }
+            ms = ms.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(MILLISECONDS.get(part.group(2)))));
+        } while (part.region(part.end(), typed.length()).regionStart() < typed.length());
+        // Callers count deadlines in nanoseconds.
+        return Duration.ofNanos(whole(ms.movePointRight(6), text));
+    }
+
+    /** Such as "512 B", "1.5 GB" or "50 MB". */
+    public static String bytes(long bytes) {
+        if (bytes < 1000) {
+            return bytes + " B";
+        }
+        BigDecimal rounded = BigDecimal.valueOf(bytes).round(new MathContext(3));
+        int power = (rounded.precision() - rounded.scale() - 1) / 3;
+        return rounded.movePointLeft(3 * power).stripTrailingZeros().toPlainString() + " " + SYMBOLS.get(power - 1);
+    }
+
+    /** Such as "50 MB/s". */
+    public static String rate(long bytesPerSecond) {
+        return bytes(bytesPerSecond) + "/s";
+    }
+
+    /** In its two largest units, such as "45 s", "3 min 20 s" or "2 d 4 h". */
+    public static String duration(Duration time) {
+        if (time.toDays() > 0) {
+            return pair(time.toDays() + " d", time.toHoursPart(), "h");
+        }
+        if (time.toHours() > 0) {
+            return pair(time.toHours() + " h", time.toMinutesPart(), "min");
+        }
+        if (time.toMinutes() > 0) {
+            return pair(time.toMinutes() + " min", time.toSecondsPart(), "s");
+        }
+        return time.toSeconds() == 0 && time.toMillis() > 0 ? time.toMillis() + " ms" : time.toSeconds() + " s";
+    }
+
+    /** Such as "1 move" or "12,000 moves". */
+    public static String count(long number, String noun) {
+        return number(number) + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** With commas between thousands. */
+    public static String number(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+
+    private static String pair(String larger, int smaller, String unit) {
+        return smaller == 0 ? larger : larger + " " + smaller + " " + unit;
+    }
+
+    private static String normalized(String text) {
+        return text.replaceAll("\\h", " ").strip().toLowerCase(Locale.ROOT);
+    }
+
+    private static long whole(BigDecimal number, String text) {
+        if (number.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
+            throw invalid(text, "is too large");
+        }
+        return number.longValue();
+    }
+
+    private static TypeConversionException invalid(String text, String reason) {
+        return new TypeConversionException("'" + Terminal.printable(text) + "' " + reason);
+    }
+}

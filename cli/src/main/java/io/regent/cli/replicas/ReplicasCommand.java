@@ -1,0 +1,24 @@
+package io.regent.cli.replicas;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code regent replicas} command: only a parent of the others. */
+@Command(
+        name = "replicas",
+        description = "Balance, drain and re-replicate: plan the moves of replicas, and have the controller make them.",
+        subcommands = {})
+public final class ReplicasCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(),
+                "a subcommand is missing: "
+                        + String.join(", ", spec.subcommands().keySet()));
+    }
+}

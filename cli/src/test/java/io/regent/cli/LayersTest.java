@@ -17,6 +17,7 @@ class LayersTest {
                         "io.regent.cli.node",
                         "io.regent.cli.cluster",
                         "io.regent.cli.check",
+                        "io.regent.cli.operations",
                         "io.regent.cli.replicas",
                         "io.regent.cli")
                 .check(classes);

@@ -10,6 +10,7 @@ import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.plugin.SecurityProviders;
+import io.regent.cli.common.Reads;
 import io.regent.controller.Controller;
 import io.regent.controller.Term;
 import io.regent.controller.fitness.BrokerSurvey;

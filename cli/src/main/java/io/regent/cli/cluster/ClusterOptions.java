@@ -29,7 +29,7 @@ final class ClusterOptions {
     private CommandConfigOption commandConfig;
 
     ClusterFiles files() {
-        return new ClusterFiles(directory == null ? Home.data().resolve("cluster") : directory);
+        return LocalCluster.filesIn(Optional.ofNullable(directory));
     }
 
     Optional<LocalCluster> cluster() {

@@ -5,6 +5,7 @@ import io.regent.broker.cluster.LocalUsers;
 import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Home;
 import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.NodeLog;
@@ -12,10 +13,12 @@ import io.regent.cli.node.NodeProcess;
 import io.regent.cli.node.NodeStarter;
 import io.regent.cli.node.ProcessState;
 import io.regent.cli.node.ProcessTable;
+import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.Signal;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.controller.zk.client.ZkSecurity;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +64,16 @@ public final class LocalCluster {
         this.files = files;
         this.launcher = launcher;
         this.state = state;
+    }
+
+    /** The files of the cluster in this directory, or in the default one. */
+    public static ClusterFiles filesIn(Optional<Path> directory) {
+        return new ClusterFiles(directory.orElseGet(() -> Home.data().resolve("cluster")));
+    }
+
+    /** The cluster that has these files, if there is one. */
+    public static Optional<LocalCluster> find(ClusterFiles files) {
+        return ClusterState.load(files.state()).map(state -> new LocalCluster(files, new RegentLauncher(), state));
     }
 
     public ClusterState state() {

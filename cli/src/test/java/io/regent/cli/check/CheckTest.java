@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.cli.check.CheckedCluster.Result;
+import io.regent.cli.common.Reads;
 import io.regent.controller.decision.Reason;
 import io.regent.controller.decision.WriteLimits;
 import io.regent.controller.fitness.Finding;

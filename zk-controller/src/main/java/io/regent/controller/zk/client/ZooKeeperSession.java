@@ -75,7 +75,8 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         connect(true);
     }
 
-    void connect(boolean createsChroot) {
+    /** As {@link #connect()}, which creates a missing chroot. */
+    public void connect(boolean createsChroot) {
         try {
             requireValid(settings);
             thread.execute(this::open);

@@ -1,4 +1,4 @@
-package io.regent.cli.check;
+package io.regent.cli.common;
 
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.controller.decision.WriteLimits;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** Follows the reads of a session: shows their progress, notes large znodes, and limits the wait for them. Thread-safe. */
-final class Reads implements ReadOnlySession.Observer {
+public final class Reads implements ReadOnlySession.Observer {
     private static final long PROGRESS_INTERVAL_MS = 1_000;
 
     /** For a cluster that changes faster than it can be read. */
@@ -43,7 +43,7 @@ final class Reads implements ReadOnlySession.Observer {
     }
 
     /** The sizes in bytes of the znodes above {@link WriteLimits#MAX_ZNODE_BYTES}, by path. */
-    SortedMap<String, Integer> oversized() {
+    public SortedMap<String, Integer> oversized() {
         return new TreeMap<>(oversized);
     }
 
@@ -52,7 +52,7 @@ final class Reads implements ReadOnlySession.Observer {
      *
      * @throws StartupException if it fails, a read is refused, or nothing is read for {@code zookeeper.connection.timeout.ms}
      */
-    <T> T await(CompletableFuture<T> load, ZkSettings settings, Consumer<String> progress) {
+    public <T> T await(CompletableFuture<T> load, ZkSettings settings, Consumer<String> progress) {
         awaited = load;
         long idleMs = 0;
         long before = count.get();

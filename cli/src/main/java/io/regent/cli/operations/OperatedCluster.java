@@ -1,0 +1,210 @@
+package io.regent.cli.operations;
+
+import io.regent.broker.StartupException;
+import io.regent.cli.common.ClientSettings;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Reads;
+import io.regent.controller.port.StoreEvent;
+import io.regent.controller.zk.client.ReadOnlySession;
+import io.regent.controller.zk.client.RetriedCall;
+import io.regent.controller.zk.client.ZkFailure;
+import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.controller.zk.client.ZkSettings;
+import io.regent.controller.zk.client.ZkUnreachableException;
+import io.regent.controller.zk.client.ZooKeeperSession;
+import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.store.ClusterReader;
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.znode.ClusterIdZnode;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.zookeeper.KeeperException.Code;
+
+/**
+ * A command's connection to a running cluster. Each method blocks for a bounded time, and throws {@link CommandFailure} if ZooKeeper
+ * cannot be reached or refuses. One thread.
+ */
+public final class OperatedCluster implements AutoCloseable {
+    private static final int SESSION_TIMEOUT_MS = 18_000;
+
+    /** An operator waits for the error. */
+    private static final int CONNECTION_TIMEOUT_MS = 8_000;
+
+    /** The first TLS handshake of a JVM loads hundreds of classes. */
+    private static final int TLS_CONNECTION_TIMEOUT_MS = 15_000;
+
+    /** A write conflicts only if another one has succeeded, so this many writers can compete. */
+    private static final int MAX_CONFLICTS = 20;
+
+    private static final int NO_NODE = -1;
+
+    private final ZooKeeperSession session;
+    private final OperationZnodes znodes;
+    private final ClientSettings settings;
+
+    private OperatedCluster(ZooKeeperSession session, ClientSettings settings) {
+        this.session = session;
+        this.znodes = new OperationZnodes(session);
+        this.settings = settings;
+    }
+
+    /** @param connect as {@code zookeeper.connect} */
+    public static OperatedCluster open(String connect, ClientSettings settings) {
+        ZkSecurity security = settings.zooKeeper();
+        int timeoutMs = security.hasTls() ? TLS_CONNECTION_TIMEOUT_MS : CONNECTION_TIMEOUT_MS;
+        ZooKeeperSession session = new ZooKeeperSession(
+                new ZkSettings(connect, SESSION_TIMEOUT_MS, timeoutMs, ZkSettings.DEFAULT_MAX_IN_FLIGHT, security),
+                "command");
+        OperatedCluster cluster = new OperatedCluster(session, settings);
+        try {
+            session.connect(false);
+            cluster.requireCluster();
+            return cluster;
+        } catch (RuntimeException e) {
+            cluster.close();
+            throw cluster.explained(e);
+        }
+    }
+
+    private void requireCluster() {
+        if (await(RetriedCall.call(session, handle -> handle.read(ClusterIdZnode.PATH)))
+                .isEmpty()) {
+            throw new CommandFailure("there is no cluster in ZooKeeper at "
+                    + session.settings().connect() + "; give the brokers' zookeeper.connect, with its chroot path");
+        }
+    }
+
+    /** For reading and writing plans and marks; see {@link #await}. */
+    public OperationZnodes znodes() {
+        return znodes;
+    }
+
+    /** The marks, the plan's head and status, and the controller. */
+    public OperationZnodes.Stored read() {
+        return await(znodes.read());
+    }
+
+    /**
+     * Reads, and lets {@code attempt} decide and write, until its write meets no conflict.
+     *
+     * @param attempt returns empty after a conflict
+     */
+    public <T> T update(Function<OperationZnodes.Stored, Optional<T>> attempt) {
+        for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
+            Optional<T> result = attempt.apply(read());
+            if (result.isPresent()) {
+                return result.get();
+            }
+        }
+        throw new CommandFailure("other commands changed the plan or the marks " + MAX_CONFLICTS
+                + " times meanwhile; nothing was changed, try again");
+    }
+
+    /** The result of a call of {@link #znodes}. */
+    public <T> T await(CompletableFuture<T> call) {
+        try {
+            return call.join();
+        } catch (CompletionException e) {
+            throw explained(e);
+        }
+    }
+
+    /** As {@link #image(BrokerMarks)}, with the current marks. */
+    public ClusterImage image() {
+        return image(read().marks());
+    }
+
+    /** Reads all brokers and topics, with the known brokers and the claims. That takes seconds in a large cluster. */
+    public ClusterImage image(BrokerMarks marks) {
+        Reads reads = new Reads();
+        // The readers set watches, which end with their session.
+        try (ReadOnlySession reading = ReadOnlySession.open(session.settings(), reads)) {
+            ClusterReader reader = new ClusterReader(reading, NO_NODE);
+            StoreEvent.Loaded loaded =
+                    reads.await(reader.load(await(reader.members()).nextTerm()), session.settings(), progress -> {});
+            ClusterImage image = loaded.history().addTo(loaded.image());
+            return image.edit()
+                    .setOperations(image.operations().withMarks(marks))
+                    .image();
+        } catch (ZkUnreachableException | StartupException e) {
+            throw explained(e);
+        }
+    }
+
+    /** The logs and volumes of the live brokers. */
+    public BrokerQueries.Responses<BrokerDisks> disks(ClusterImage image) {
+        return new BrokerQueries(settings, image.brokers()).disks();
+    }
+
+    /**
+     * @param unknown why a live broker's {@code min.insync.replicas} could not be read, by id. The image assumes 1, or its last known value
+     */
+    public record WithMinIsr(ClusterImage image, SortedMap<Integer, String> unknown) {}
+
+    /** Adds the static {@code min.insync.replicas} of those live brokers for which no controller has stored it, by querying them. */
+    public WithMinIsr withMinIsr(ClusterImage image) {
+        KnownBrokers known = image.knownBrokers();
+        SortedMap<Integer, BrokerRegistration> missing = image.brokers();
+        missing.values()
+                .removeIf(broker -> image.minIsrOverrides().on(broker.id()).isPresent()
+                        || (known.has(broker.id(), broker.epoch())
+                                && known.minIsr(broker.id()) != KnownBrokers.UNKNOWN_MIN_ISR));
+        BrokerQueries.Responses<Integer> read = new BrokerQueries(settings, missing).minIsr();
+        SortedMap<Integer, KnownBrokers.Entry> entries = new TreeMap<>(known.brokers());
+        read.values()
+                .forEach((id, minIsr) ->
+                        entries.put(id, new KnownBrokers.Entry(missing.get(id).epoch(), minIsr)));
+        return new WithMinIsr(
+                image.edit()
+                        .setKnownBrokers(new KnownBrokers(known.controllerEpoch(), entries))
+                        .image(),
+                read.failures());
+    }
+
+    /** Whether this failure of a method may end by itself: ZooKeeper did not respond. */
+    static boolean isTransient(CommandFailure failure) {
+        return failure.getCause() instanceof ZkUnreachableException;
+    }
+
+    /** The messages of the session name the keys of a node, which a command does not have. */
+    private RuntimeException explained(RuntimeException thrown) {
+        Throwable cause = Errors.maybeUnwrapException(
+                thrown instanceof StartupException && thrown.getCause() != null ? thrown.getCause() : thrown);
+        String connect = session.settings().connect();
+        return switch (cause) {
+            case ZkFailure failure
+            when failure.is(Code.NOAUTH) ->
+                new CommandFailure(
+                        "ZooKeeper denies access to " + failure.path()
+                                + "; give a --command-config with the brokers' login to ZooKeeper",
+                        failure);
+            case ZkFailure failure ->
+                new CommandFailure("ZooKeeper at " + connect + " refused a request: " + failure.getMessage(), failure);
+            case ZkUnreachableException unreachable ->
+                new CommandFailure(
+                        unreachable
+                                .getMessage()
+                                .replace("zookeeper.connect=", "")
+                                .replace(" (zookeeper.connection.timeout.ms)", ""),
+                        unreachable);
+            default ->
+                thrown instanceof StartupException
+                        ? new CommandFailure("cannot read the cluster: " + thrown.getMessage(), cause)
+                        : thrown;
+        };
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+}

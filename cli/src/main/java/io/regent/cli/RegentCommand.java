@@ -2,6 +2,7 @@ package io.regent.cli;
 
 import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
+import io.regent.cli.maintenance.MaintenanceCommand;
 import io.regent.cli.replicas.ReplicasCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,8 @@ final class RegentCommand implements Runnable {
                 new BrokerCommand(),
                 new CheckCommand(),
                 new ClusterCommand(),
-                new ReplicasCommand()));
+                new ReplicasCommand(),
+                new MaintenanceCommand()));
         all.addAll(LabJar.commands());
         all.addAll(List.of(new PrepareCommand(), new HelpCommand()));
         return all;

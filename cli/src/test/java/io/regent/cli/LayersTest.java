@@ -19,6 +19,7 @@ class LayersTest {
                         "io.regent.cli.check",
                         "io.regent.cli.operations",
                         "io.regent.cli.replicas",
+                        "io.regent.cli.maintenance",
                         "io.regent.cli")
                 .check(classes);
     }

@@ -20,6 +20,7 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.znode.ClusterIdZnode;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,6 +45,9 @@ public final class OperatedCluster implements AutoCloseable {
 
     /** A write conflicts only if another one has succeeded, so this many writers can compete. */
     private static final int MAX_CONFLICTS = 20;
+
+    /** How long a Regent controller may count as Kafka's after its election. */
+    private static final Duration TAKEOVER_TIME = Duration.ofSeconds(3);
 
     private static final int NO_NODE = -1;
 
@@ -93,6 +97,12 @@ public final class OperatedCluster implements AutoCloseable {
         return await(znodes.read());
     }
 
+    /** As {@link #read}, but does not take a Regent controller that is just beginning its term for Kafka's. */
+    public OperationZnodes.Stored readAfterTakeover(Output output) {
+        return new Polling(output, TAKEOVER_TIME)
+                .until(this::read, stored -> stored.controllerKind() != OperationZnodes.ControllerKind.KAFKA);
+    }
+
     /**
      * Reads, and lets {@code attempt} decide and write, until its write meets no conflict.
      *
@@ -107,6 +117,11 @@ public final class OperatedCluster implements AutoCloseable {
         }
         throw new CommandFailure("other commands changed the plan or the marks " + MAX_CONFLICTS
                 + " times meanwhile; nothing was changed, try again");
+    }
+
+    /** Writes the marks unless they are equal to those read. False, and nothing written, if they have changed since. */
+    public boolean setMarks(OperationZnodes.Stored read, BrokerMarks next) {
+        return next.equals(read.marks()) || await(znodes.setMarks(read, next));
     }
 
     /** The result of a call of {@link #znodes}. */

@@ -96,11 +96,22 @@ public final class Output {
         return (ids.size() == 1 ? "broker " : "brokers ") + Joiner.on(',').join(ids);
     }
 
+    public static int exitCode(boolean hasSucceeded) {
+        return hasSucceeded ? 0 : 1;
+    }
+
     /** The first fields of a JSON object about this partition. */
     public static ImmutableMap.Builder<String, Object> about(PartitionId partition) {
         return ImmutableMap.<String, Object>builder()
                 .put("topic", partition.topic())
                 .put("partition", partition.partition());
+    }
+
+    /** As JSON objects. */
+    public static List<Map<String, Object>> partitions(List<PartitionId> partitions) {
+        return partitions.stream()
+                .<Map<String, Object>>map(partition -> about(partition).buildOrThrow())
+                .toList();
     }
 
     private static String json(Map<String, ?> document) {

@@ -9,7 +9,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "replicas",
         description = "Balance, drain and re-replicate: plan the moves of replicas, and have the controller make them.",
-        subcommands = {})
+        subcommands = {
+            StatusCommand.class,
+            PauseCommand.class,
+            ResumeCommand.class,
+            CancelCommand.class,
+            ReleaseCommand.class
+        })
 public final class ReplicasCommand implements Runnable {
     @Spec
     private CommandSpec spec;

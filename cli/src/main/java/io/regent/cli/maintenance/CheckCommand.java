@@ -1,0 +1,33 @@
+package io.regent.cli.maintenance;
+
+import io.regent.cli.operations.BrokerIds;
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.Output;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent maintenance check}. */
+@Command(
+        name = "check",
+        description = {
+            "Name the partitions that would go offline or below min.insync.replicas if these brokers stopped.",
+            "Changes nothing. Exits with 1 if there are any, apart from those that can never be safe."
+        })
+final class CheckCommand implements Callable<Integer> {
+    @Mixin
+    private BrokerIds brokers;
+
+    @Mixin
+    private ClusterAccess access;
+
+    @Override
+    public Integer call() {
+        try (OperatedCluster cluster = access.open()) {
+            Verdict verdict = Verdict.read(brokers.get(), cluster.read(), cluster);
+            access.output().result(verdict.lines(), verdict.document().buildOrThrow());
+            return Output.exitCode(verdict.isSafe());
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.regent.cli.maintenance;
+
+import com.google.common.collect.Sets;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
+import io.regent.cli.operations.BrokerIds;
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.Output;
+import io.regent.cli.operations.Polling;
+import io.regent.cli.operations.ProgressLine;
+import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent maintenance enter}. */
+@Command(
+        name = "enter",
+        description = {
+            "Check that these brokers can be stopped, mark them, and wait until their leaders have moved.",
+            "A marked broker stays in its ISRs, and leads only where no other can."
+        })
+final class EnterCommand implements Callable<Integer> {
+    @Mixin
+    private BrokerIds brokers;
+
+    @Option(names = "--force", description = "Mark the brokers even if the check fails.")
+    private boolean force;
+
+    @Mixin
+    private TimeoutOption timeout;
+
+    @Mixin
+    private ClusterAccess access;
+
+    @Override
+    public Integer call() {
+        Output output = access.output();
+        try (OperatedCluster cluster = access.open()) {
+            Polling polling = timeout.start(output);
+            requireRegentController(cluster.readAfterTakeover(output));
+            Verdict verdict = cluster.update(stored -> checkAndMark(stored, cluster));
+            if (!admits(verdict)) {
+                List<String> lines = new ArrayList<>(verdict.lines());
+                lines.add(
+                        "Refused; no mark was changed. Try again when the other replicas are in sync and out of maintenance, or give --force.");
+                output.result(lines, document(verdict, false, new Handover(List.of(), List.of())));
+                return Output.exitCode(false);
+            }
+            verdict.lines().forEach(output::note);
+            ProgressLine progress = new ProgressLine(output);
+            Handover handover = polling.until(
+                    () -> handover(cluster, progress), found -> found.pending().isEmpty());
+            output.result(lines(handover), document(verdict, true, handover));
+            return Output.exitCode(handover.pending().isEmpty());
+        }
+    }
+
+    private static void requireRegentController(OperationZnodes.Stored stored) {
+        if (stored.controllerKind() == OperationZnodes.ControllerKind.KAFKA) {
+            throw new CommandFailure(
+                    "the controller, broker " + stored.controllerId().orElseThrow()
+                            + ", is Apache Kafka's, which ignores maintenance marks; nothing was marked (\"regent maintenance check\" works under any controller)");
+        }
+    }
+
+    private boolean admits(Verdict verdict) {
+        return force || verdict.isSafe();
+    }
+
+    /** The write fails if another operator has changed the marks that the check relied on. */
+    private Optional<Verdict> checkAndMark(OperationZnodes.Stored stored, OperatedCluster cluster) {
+        Verdict verdict = Verdict.read(brokers.get(), stored, cluster);
+        boolean conflicts = admits(verdict)
+                && !cluster.setMarks(
+                        stored, stored.marks().withMaintenance(verdict.brokers(), System.currentTimeMillis()));
+        return conflicts ? Optional.empty() : Optional.of(verdict);
+    }
+
+    private Handover handover(OperatedCluster cluster, ProgressLine progress) {
+        ClusterImage image = cluster.image();
+        Set<Integer> unmarked =
+                Sets.difference(brokers.get(), image.marks().maintenance().keySet());
+        if (!unmarked.isEmpty()) {
+            throw new CommandFailure("another command has ended the maintenance of " + Output.brokers(unmarked));
+        }
+        Handover handover = Handover.of(brokers.get(), image);
+        if (!handover.pending().isEmpty()) {
+            progress.update("Waiting for the controller to move "
+                    + Units.count(handover.pending().size(), "leader"));
+        }
+        return handover;
+    }
+
+    private List<String> lines(Handover handover) {
+        List<String> lines = new ArrayList<>();
+        if (handover.pending().isEmpty()) {
+            lines.add("In maintenance: " + Output.brokers(brokers.get())
+                    + (handover.irreplaceable().isEmpty() ? ". All leaders have moved." : "."));
+        } else {
+            lines.add(timeout.expired() + ". The mark stays until \"regent maintenance leave\", but "
+                    + Units.count(handover.pending().size(), "leader") + " did not move:");
+            lines.addAll(Output.listed(handover.pending(), handover.pending().size(), PartitionId::toString));
+        }
+        if (!handover.irreplaceable().isEmpty()) {
+            lines.add("No other broker can lead "
+                    + Units.count(handover.irreplaceable().size(), "partition") + ":");
+            lines.addAll(Output.listed(
+                    handover.irreplaceable(), handover.irreplaceable().size(), PartitionId::toString));
+        }
+        return lines;
+    }
+
+    private static Map<String, Object> document(Verdict verdict, boolean isMarked, Handover handover) {
+        return verdict.document()
+                .put("marked", isMarked)
+                .put("notMoved", Output.partitions(handover.pending()))
+                .put("noOtherLeader", Output.partitions(handover.irreplaceable()))
+                .buildOrThrow();
+    }
+}

@@ -1,0 +1,154 @@
+package io.regent.cli.maintenance;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
+import io.regent.cli.operations.BrokerIds;
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.Output;
+import io.regent.cli.operations.Polling;
+import io.regent.cli.operations.ProgressLine;
+import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.znode.PlanZnodes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent maintenance leave}. */
+@Command(
+        name = "leave",
+        description = {
+            "Remove the mark, and wait until these brokers are in sync and lead again.",
+            "A broker that is drained and not in maintenance is released."
+        })
+final class LeaveCommand implements Callable<Integer> {
+    /** Keeps each of the controller's steps short, and the request's znode small. */
+    private static final int ELECTIONS_PER_REQUEST = Math.min(1_000, PlanZnodes.MOVES_PER_CHUNK);
+
+    @Mixin
+    private BrokerIds brokers;
+
+    @Mixin
+    private TimeoutOption timeout;
+
+    @Mixin
+    private ClusterAccess access;
+
+    @Override
+    public Integer call() {
+        Output output = access.output();
+        SortedSet<Integer> ids = brokers.get();
+        try (OperatedCluster cluster = access.open()) {
+            Polling polling = timeout.start(output);
+            Set<Integer> released = cluster.update(stored -> unmark(ids, stored, cluster));
+            // A drained broker may be retired, and has nothing to return to.
+            SortedSet<Integer> returning = new TreeSet<>(Sets.difference(ids, released));
+            ProgressLine progress = new ProgressLine(output);
+            Recovery recovery =
+                    polling.until(() -> advance(returning, cluster, polling, progress), Recovery::isComplete);
+            output.result(lines(returning, released, recovery), document(ids, released, recovery));
+            return Output.exitCode(recovery.isComplete());
+        }
+    }
+
+    /** Returns the drained brokers that it has released; empty after a conflict. */
+    private static Optional<Set<Integer>> unmark(
+            SortedSet<Integer> ids, OperationZnodes.Stored stored, OperatedCluster cluster) {
+        BrokerMarks marks = stored.marks();
+        Set<Integer> unmarked = Sets.difference(ids, marks.maintenance().keySet());
+        Set<Integer> released = Sets.intersection(unmarked, marks.drained());
+        if (!released.equals(unmarked)) {
+            BrokerIds.requireKnown(ids, cluster.image(marks));
+        }
+        return cluster.setMarks(stored, marks.withoutMaintenance(ids).withoutDrained(released))
+                ? Optional.of(released)
+                : Optional.empty();
+    }
+
+    /** Reads what is missing, and requests the elections once the brokers are in sync. */
+    private static Recovery advance(
+            SortedSet<Integer> ids, OperatedCluster cluster, Polling polling, ProgressLine progress) {
+        OperationZnodes.Stored stored = cluster.read();
+        Set<Integer> marked =
+                Sets.intersection(ids, stored.marks().maintenance().keySet());
+        if (!marked.isEmpty()) {
+            throw new CommandFailure("another command has put " + Output.brokers(marked) + " into maintenance again");
+        }
+        ClusterImage image = cluster.image(stored.marks());
+        Recovery recovery = Recovery.of(
+                ids, image, image.storesClaims() && stored.controllerKind() == OperationZnodes.ControllerKind.REGENT);
+        if (!recovery.isComplete()) {
+            progress.update("Waiting for " + recovery.missing());
+        }
+        if (recovery.isInSync()) {
+            elect(recovery.notLeading(), cluster, polling);
+        }
+        return recovery;
+    }
+
+    /** A request is accepted when the controller has completed the one before it. */
+    private static void elect(List<PartitionId> partitions, OperatedCluster cluster, Polling polling) {
+        for (List<PartitionId> portion : Lists.partition(partitions, ELECTIONS_PER_REQUEST)) {
+            if (!polling.until(
+                    () -> cluster.await(cluster.znodes().requestPreferredElections(portion)),
+                    isAccepted -> isAccepted)) {
+                return;
+            }
+        }
+    }
+
+    private List<String> lines(Set<Integer> returning, Set<Integer> released, Recovery recovery) {
+        List<String> lines = new ArrayList<>();
+        if (!released.isEmpty()) {
+            lines.add("Released, and no longer drained: " + Output.brokers(released) + ".");
+        }
+        if (!recovery.isComplete()) {
+            lines.add(timeout.expired() + ", waiting for " + recovery.missing()
+                    + ". The mark is removed; run the command again to continue.");
+            section(lines, "Not in sync", recovery.notInSync());
+            section(lines, "Not led by the preferred leader", recovery.notLeading());
+        } else if (!returning.isEmpty()) {
+            lines.add("Out of maintenance, in sync and leading again: " + Output.brokers(returning) + ".");
+        }
+        section(lines, "Without a leader", recovery.leaderless());
+        return lines;
+    }
+
+    private static void section(List<String> lines, String heading, List<PartitionId> partitions) {
+        if (!partitions.isEmpty()) {
+            lines.add(heading + ": " + Units.count(partitions.size(), "partition"));
+            lines.addAll(Output.listed(partitions, partitions.size(), PartitionId::toString));
+        }
+    }
+
+    private static Map<String, Object> document(Set<Integer> ids, Set<Integer> released, Recovery recovery) {
+        return ImmutableMap.of(
+                "brokers",
+                ids,
+                "complete",
+                recovery.isComplete(),
+                "released",
+                released,
+                "notLive",
+                recovery.notLive(),
+                "notInSync",
+                Output.partitions(recovery.notInSync()),
+                "notLeading",
+                Output.partitions(recovery.notLeading()),
+                "leaderless",
+                Output.partitions(recovery.leaderless()));
+    }
+}

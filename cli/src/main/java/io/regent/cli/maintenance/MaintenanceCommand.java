@@ -1,0 +1,24 @@
+package io.regent.cli.maintenance;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code regent maintenance} command: only a parent of the others. */
+@Command(
+        name = "maintenance",
+        description = "Restart brokers safely: check, move their leaders away, and bring them back.",
+        subcommands = {CheckCommand.class, EnterCommand.class, LeaveCommand.class, StatusCommand.class})
+public final class MaintenanceCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(),
+                "a subcommand is missing: "
+                        + String.join(", ", spec.subcommands().keySet()));
+    }
+}

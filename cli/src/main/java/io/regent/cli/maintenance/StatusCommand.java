@@ -1,0 +1,133 @@
+package io.regent.cli.maintenance;
+
+import com.google.common.collect.ImmutableMap;
+import io.regent.cli.common.TextTable;
+import io.regent.cli.common.Units;
+import io.regent.cli.operations.BrokerIds;
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.Output;
+import io.regent.cli.operations.PlanReport;
+import io.regent.controller.RestartCheck;
+import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionState;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent maintenance status}. */
+@Command(
+        name = "status",
+        description = "Show which brokers are in maintenance or drained, and what each broker holds and leads.")
+final class StatusCommand implements Runnable {
+    @Mixin
+    private ClusterAccess access;
+
+    /** @param sinceMs the wall-clock time at which its maintenance began */
+    private record Row(
+            int id,
+            boolean isLive,
+            Optional<Long> sinceMs,
+            boolean isDrained,
+            int replicas,
+            long inSync,
+            long leaders) {
+
+        static Row of(int id, ClusterImage image) {
+            List<PartitionState> states = RestartCheck.partitionsOn(Set.of(id), image).stream()
+                    .map(image::state)
+                    .toList();
+            return new Row(
+                    id,
+                    image.isLive(id),
+                    Optional.ofNullable(image.marks().maintenance().get(id)),
+                    image.marks().isDrained(id),
+                    states.size(),
+                    states.stream()
+                            .filter(state -> image.isLive(id) && state.isr().contains(id))
+                            .count(),
+                    states.stream().filter(state -> state.leader() == id).count());
+        }
+
+        String[] cells() {
+            return new String[] {
+                Integer.toString(id),
+                isLive ? "live" : "down",
+                sinceMs.map(ms -> "since " + Instant.ofEpochMilli(ms).truncatedTo(ChronoUnit.SECONDS))
+                        .orElse("no"),
+                isDrained ? "yes" : "no",
+                Units.number(replicas),
+                Units.number(inSync),
+                Units.number(leaders)
+            };
+        }
+
+        Map<String, Object> document() {
+            return ImmutableMap.of(
+                    "id",
+                    id,
+                    "live",
+                    isLive,
+                    "maintenanceSinceMs",
+                    sinceMs,
+                    "drained",
+                    isDrained,
+                    "replicas",
+                    replicas,
+                    "inSync",
+                    inSync,
+                    "leaders",
+                    leaders);
+        }
+    }
+
+    @Override
+    public void run() {
+        Output output = access.output();
+        try (OperatedCluster cluster = access.open()) {
+            OperationZnodes.Stored stored = cluster.readAfterTakeover(output);
+            ClusterImage image = cluster.image(stored.marks());
+            List<Row> rows =
+                    BrokerIds.known(image).stream().map(id -> Row.of(id, image)).toList();
+            output.result(
+                    lines(stored, rows),
+                    ImmutableMap.of(
+                            "maintenance",
+                            stored.marks().maintenance().keySet(),
+                            "drained",
+                            stored.marks().drained(),
+                            "controller",
+                            PlanReport.controller(stored),
+                            "brokers",
+                            rows.stream().map(Row::document).toList(),
+                            "unreadable",
+                            stored.unreadable()));
+        }
+    }
+
+    private static List<String> lines(OperationZnodes.Stored stored, List<Row> rows) {
+        Set<Integer> marked = stored.marks().maintenance().keySet();
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                marked.isEmpty() ? "No broker is in maintenance." : "In maintenance: " + Output.brokers(marked) + ".");
+        TextTable table = new TextTable("BROKER", "STATE", "MAINTENANCE", "DRAINED", "REPLICAS", "IN SYNC", "LEADERS");
+        rows.forEach(row -> table.row(row.cells()));
+        lines.addAll(table.lines());
+        switch (stored.controllerKind()) {
+            case KAFKA ->
+                lines.add("The controller, broker " + stored.controllerId().orElseThrow()
+                        + ", is Apache Kafka's, which ignores these marks.");
+            case NONE -> lines.add("The cluster has no controller.");
+            case REGENT -> {}
+        }
+        stored.unreadable().forEach(reason -> lines.add("Cannot parse a znode: " + reason));
+        return lines;
+    }
+}

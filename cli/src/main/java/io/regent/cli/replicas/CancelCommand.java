@@ -1,0 +1,61 @@
+package io.regent.cli.replicas;
+
+import io.regent.cli.common.Units;
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.Output;
+import io.regent.cli.operations.PlanReport;
+import io.regent.cli.operations.PlanWatch;
+import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.PlanHead;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent replicas cancel}. */
+@Command(
+        name = "cancel",
+        description = {
+            "End the plan: running moves are reverted, finished ones stay.",
+            "Returns when the controller has removed the plan's throttles. Drained brokers stay drained."
+        })
+final class CancelCommand implements Callable<Integer> {
+    @Mixin
+    private ClusterAccess access;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "2m",
+            converter = Units.DurationConverter.class,
+            description = "How long to wait for the controller (default: ${DEFAULT-VALUE}).")
+    private Duration timeout;
+
+    @Override
+    public Integer call() {
+        Output output = access.output();
+        try (OperatedCluster cluster = access.open()) {
+            Optional<PlanHead> cancelled =
+                    PlanControl.change(cluster, head -> head.withCommand(PlanHead.Command.CANCEL));
+            if (cancelled.isEmpty()) {
+                PlanControl.print("There is no plan to cancel.", new PlanReport(cluster.read()), output);
+                return Output.exitCode(true);
+            }
+            boolean isIgnored =
+                    cluster.readAfterTakeover(output).controllerKind() == OperationZnodes.ControllerKind.KAFKA;
+            PlanReport report =
+                    new PlanWatch(cluster, output, cancelled.get().id()).follow(isIgnored ? Duration.ZERO : timeout);
+            boolean hasEnded = report.stored().openPlan().isEmpty();
+            PlanControl.print(
+                    hasEnded
+                            ? "The plan has ended, and its throttles are removed."
+                            : "The cancellation is stored, but no controller has completed it yet.",
+                    report,
+                    output);
+            return Output.exitCode(hasEnded);
+        }
+    }
+}

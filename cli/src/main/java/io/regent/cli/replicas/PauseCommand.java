@@ -1,0 +1,29 @@
+package io.regent.cli.replicas;
+
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.PlanReport;
+import io.regent.metadata.PlanHead;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent replicas pause}. */
+@Command(name = "pause", description = "Let no further move of the plan begin. Running moves finish.")
+final class PauseCommand implements Runnable {
+    @Mixin
+    private ClusterAccess access;
+
+    @Override
+    public void run() {
+        try (OperatedCluster cluster = access.open()) {
+            String outcome = PlanControl.change(
+                            cluster,
+                            head -> PlanControl.requireNotCancelled(head).withCommand(PlanHead.Command.PAUSE))
+                    .map(
+                            head ->
+                                    "Paused: no further move begins, and running moves finish. \"regent replicas resume\" continues the plan.")
+                    .orElse("There is no plan to pause.");
+            PlanControl.print(outcome, new PlanReport(cluster.read()), access.output());
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.regent.cli.replicas;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Sets;
+import io.regent.cli.operations.BrokerIds;
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.metadata.BrokerMarks;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent replicas release}. */
+@Command(name = "release", description = "Let drained brokers get new replicas again.")
+final class ReleaseCommand implements Runnable {
+    @Mixin
+    private BrokerIds brokers;
+
+    @Mixin
+    private ClusterAccess access;
+
+    @Override
+    public void run() {
+        SortedSet<Integer> ids = brokers.get();
+        try (OperatedCluster cluster = access.open()) {
+            BrokerMarks before = cluster.update(stored -> {
+                if (!stored.marks().drained().containsAll(ids)) {
+                    BrokerIds.requireKnown(ids, cluster.image(stored.marks()));
+                }
+                return cluster.setMarks(stored, stored.marks().withoutDrained(ids))
+                        ? Optional.of(stored.marks())
+                        : Optional.empty();
+            });
+            List<String> lines = ids.stream()
+                    .map(id -> "Broker " + id
+                            + (before.isDrained(id) ? " is released, and may get new replicas." : " is not drained."))
+                    .toList();
+            access.output()
+                    .result(
+                            lines,
+                            ImmutableMap.of(
+                                    "released",
+                                    Sets.intersection(ids, before.drained()),
+                                    "drained",
+                                    before.withoutDrained(ids).drained()));
+        }
+    }
+}

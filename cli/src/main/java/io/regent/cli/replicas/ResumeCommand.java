@@ -1,0 +1,58 @@
+package io.regent.cli.replicas;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.PlanReport;
+import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.PlanHead;
+import java.util.Optional;
+import java.util.OptionalLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code regent replicas resume}. */
+@Command(name = "resume", description = "Continue a paused plan, or change the rate of a running one.")
+final class ResumeCommand implements Runnable {
+    @Mixin
+    private ClusterAccess access;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "RATE",
+            description =
+                    "The bytes per second that each broker may send and receive, such as 50MB, or none (default: as before).")
+    private String rate;
+
+    @Override
+    public void run() {
+        Optional<OptionalLong> limit = Optional.ofNullable(rate).map(ResumeCommand::limit);
+        try (OperatedCluster cluster = access.open()) {
+            Optional<PlanHead> resumed = PlanControl.change(
+                    cluster,
+                    head -> PlanControl.requireNotCancelled(head)
+                            .withCommand(PlanHead.Command.RUN)
+                            .withRate(limit.orElse(head.bytesPerSecond())));
+            OperationZnodes.Stored stored = cluster.read();
+            if (resumed.isEmpty()) {
+                stored.head().ifPresent(PlanControl::requireNotCancelled);
+            }
+            PlanControl.print(
+                    resumed.map(head -> "The plan continues, " + PlanReport.limit(head) + ".")
+                            .orElse("There is no plan to resume."),
+                    new PlanReport(stored),
+                    access.output());
+        }
+    }
+
+    private static OptionalLong limit(String text) {
+        try {
+            return new Units.LimitConverter().convert(text);
+        } catch (TypeConversionException e) {
+            throw new CommandFailure("invalid --rate: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.regent.cli.replicas;
+
+import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.Output;
+import io.regent.cli.operations.PlanReport;
+import io.regent.controller.zk.registry.OperationZnodes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent replicas status}. */
+@Command(
+        name = "status",
+        description = "Show the plan's progress, rate and time left, and why a move does not advance.")
+final class StatusCommand implements Runnable {
+    @Mixin
+    private ClusterAccess access;
+
+    @Override
+    public void run() {
+        Output output = access.output();
+        try (OperatedCluster cluster = access.open()) {
+            OperationZnodes.Stored stored = cluster.read();
+            PlanReport report =
+                    new PlanReport(stored.openPlan().isPresent() ? cluster.readAfterTakeover(output) : stored);
+            output.result(report.lines(), report.document());
+        }
+    }
+}

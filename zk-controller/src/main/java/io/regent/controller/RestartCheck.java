@@ -1,0 +1,75 @@
+package io.regent.controller;
+
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicImage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * What would happen to partitions if some brokers stopped. Other brokers in maintenance count as stopped. A partition that these brokers do
+ * not make worse is not listed. Pure.
+ *
+ * @param atRisk would go offline or below {@code min.insync.replicas}, which waiting or stopping fewer brokers can avoid; sorted
+ * @param neverSafe have too few replicas for any restart, and lose no more than by the restart of one replica of a healthy partition; sorted
+ */
+public record RestartCheck(List<Risk> atRisk, List<Risk> neverSafe) {
+
+    /**
+     * @param remaining the members of the ISR that would still run
+     * @param minIsr capped at the number of replicas, as brokers do
+     */
+    public record Risk(PartitionId partition, Replicas replicas, Replicas isr, Replicas remaining, int minIsr) {
+
+        public boolean goesOffline() {
+            return remaining.isEmpty();
+        }
+
+        private boolean isUnavoidable() {
+            return replicas.size() == 1 || (replicas.size() == minIsr && !goesOffline());
+        }
+    }
+
+    public static RestartCheck of(Set<Integer> stopping, ClusterImage image) {
+        Map<Boolean, List<Risk>> byUnavoidable = partitionsOn(stopping, image).stream()
+                .flatMap(partition -> risk(partition, stopping, image).stream())
+                .collect(Collectors.partitioningBy(Risk::isUnavoidable, Collectors.toUnmodifiableList()));
+        return new RestartCheck(byUnavoidable.get(false), byUnavoidable.get(true));
+    }
+
+    /** The partitions with a replica on any of these brokers, sorted, without those that are being deleted. */
+    public static List<PartitionId> partitionsOn(Set<Integer> brokerIds, ClusterImage image) {
+        return brokerIds.stream()
+                .flatMap(id -> image.topicsOf(id).stream())
+                .map(TopicImage::name)
+                .distinct()
+                .sorted()
+                .filter(topic -> !image.isBeingDeleted(topic))
+                .flatMap(topic -> IntStream.range(
+                                0, image.topic(topic).orElseThrow().partitionCount())
+                        .mapToObj(number -> new PartitionId(topic, number)))
+                .filter(partition ->
+                        image.assignment(partition).replicas().stream().anyMatch(brokerIds::contains))
+                .toList();
+    }
+
+    private static Optional<Risk> risk(PartitionId partition, Set<Integer> stopping, ClusterImage image) {
+        Replicas isr = image.state(partition).isr();
+        Replicas running = isr.filter(id -> image.isReplicaOnline(id, partition));
+        if (running.stream().noneMatch(stopping::contains)) {
+            return Optional.empty();
+        }
+        Replicas replicas = image.assignment(partition).replicas();
+        Replicas remaining =
+                running.filter(id -> !stopping.contains(id) && !image.marks().isInMaintenance(id));
+        int minIsr = Math.min(replicas.size(), MinIsr.highest(replicas, partition.topic(), image));
+        return remaining.size() < minIsr
+                ? Optional.of(new Risk(partition, replicas, isr, remaining, minIsr))
+                : Optional.empty();
+    }
+}

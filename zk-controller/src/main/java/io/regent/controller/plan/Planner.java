@@ -1,0 +1,77 @@
+package io.regent.controller.plan;
+
+import io.regent.controller.plan.Proposal.BrokerChange;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Plans the moves that reach a goal. In this order: racks are respected, drained and dead brokers are emptied, counts or bytes
+ * are even, the copies are few, and topics and preferred leaders are even. Pure and deterministic.
+ */
+public final class Planner {
+
+    private Planner() {}
+
+    /**
+     * Takes time in proportion to the number of replicas, so it must not run on the controller's thread.
+     *
+     * @throws IllegalArgumentException if the replication factor is below 1, or a replica is on a broker that the layout lacks
+     */
+    public static Proposal plan(Layout layout, Goal goal) {
+        if (goal.replicationFactor().orElse(1) < 1) {
+            throw new IllegalArgumentException("the replication factor must be at least 1");
+        }
+        Brokers brokers = new Brokers(layout.brokers());
+        List<Layout.Partition> partitions = layout.partitions();
+        boolean bySize = goal.measure() == Goal.Measure.SIZE && layout.hasSizes();
+        Problems problems = new Problems();
+        if (goal.measure() == Goal.Measure.SIZE && !bySize) {
+            problems.add("The sizes of the partitions are not known, so the plan evens out counts instead of bytes.");
+        }
+        if (!brokers.lackingRack().isEmpty()) {
+            problems.add("Only some brokers have a rack. Each of " + brokers.lackingRack()
+                    + " is treated as a rack of its own; set broker.rack on all brokers or on none.");
+        }
+
+        Slots slots =
+                new Slots(brokers, partitions, Math.min(goal.replicationFactor().orElse(0), brokers.count()));
+        BitSet reorderable = new Repair(slots, partitions, goal, bySize, problems).run();
+        Bounds forced = Bounds.copiedBy(slots);
+        boolean isFewest = false;
+        if (bySize) {
+            new SizeBalance(slots).run(problems);
+        } else {
+            isFewest = evenOutCounts(slots, partitions, problems);
+        }
+        Outcome outcome = new Outcome(slots, partitions, Leaders.order(slots, reorderable));
+
+        List<BrokerChange> live =
+                IntStream.of(brokers.live()).mapToObj(outcome::change).toList();
+        Bounds bounds = bySize
+                ? forced.withBytesToReach(live)
+                : forced.withCopies(isFewest ? Bounds.copiedBy(slots).copies() : Bounds.copiesToReach(live), slots);
+        return new Proposal(outcome.moves(), outcome.changesById(), bounds.copies(), bounds.bytes(), problems.toList());
+    }
+
+    /** @return whether the number of copies is proven to be the least for this evenness */
+    private static boolean evenOutCounts(Slots slots, List<Layout.Partition> partitions, Problems problems) {
+        ReplicaExchanges exchanges = new ReplicaExchanges(slots, partitions);
+        boolean isOptimal = Chains.evenOut(exchanges, slots.brokers);
+        long largest =
+                partitions.stream().mapToLong(Layout.Partition::bytes).max().orElse(0);
+        int most = IntStream.of(slots.brokers.live()).map(slots::count).max().orElse(0);
+        int[] full = IntStream.of(slots.brokers.live())
+                .filter(broker -> slots.roomLeft(broker) < largest)
+                .toArray();
+        List<Integer> starved = IntStream.of(full)
+                .filter(broker -> slots.count(broker) < most - 1)
+                .mapToObj(slots.brokers::id)
+                .toList();
+        if (!starved.isEmpty()) {
+            problems.add("Brokers " + starved
+                    + " have fewer replicas than others, and too little disk space for some partitions.");
+        }
+        return isOptimal && full.length == 0;
+    }
+}

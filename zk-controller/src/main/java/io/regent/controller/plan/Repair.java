@@ -1,0 +1,234 @@
+package io.regent.controller.plan;
+
+import io.regent.controller.MoveState;
+import io.regent.controller.plan.Layout.State;
+import io.regent.metadata.Replicas;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The first step: gives each partition its replication factor, on brokers that may keep it and spread over the racks, with the
+ * fewest copies. It releases the slots that the later steps may move, and reports the partitions that must stay as they are.
+ */
+final class Repair {
+
+    private final Slots slots;
+    private final Brokers brokers;
+    private final List<Layout.Partition> partitions;
+    private final Goal goal;
+    private final boolean bySize;
+    private final Problems problems;
+    private final BitSet reorderable = new BitSet();
+    private final int[] inRack;
+
+    Repair(Slots slots, List<Layout.Partition> partitions, Goal goal, boolean bySize, Problems problems) {
+        this.slots = slots;
+        this.brokers = slots.brokers;
+        this.partitions = partitions;
+        this.goal = goal;
+        this.bySize = bySize;
+        this.problems = problems;
+        this.inRack = new int[brokers.count()];
+    }
+
+    /** @return the partitions whose preferred leader may change */
+    BitSet run() {
+        List<Integer> toPlace = new ArrayList<>();
+        boolean isSelected = false;
+        for (int p = 0; p < partitions.size(); p++) {
+            String topic = partitions.get(p).id().topic();
+            if (p == 0 || !topic.equals(partitions.get(p - 1).id().topic())) {
+                isSelected = goal.topics().test(topic);
+            }
+            if (isSelected && (!goal.onlyEmptying() || mustLeave(p)) && admit(p)) {
+                if (mustChange(p) || sharesRack(p)) {
+                    toPlace.add(p);
+                } else {
+                    release(p);
+                }
+            }
+        }
+        // Large partitions go first, while the disks have the most room and small ones can still even out the rest.
+        toPlace.sort(Comparator.comparingLong(p -> -slots.size(p)));
+        toPlace.forEach(this::place);
+        return reorderable;
+    }
+
+    private int factor(int p) {
+        return goal.replicationFactor().orElse(slots.originCount(p));
+    }
+
+    private int countIn(int p, State state) {
+        int count = 0;
+        for (int i = 0; i < slots.originCount(p); i++) {
+            count += brokers.state(slots.origin(p, i)) == state ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean mustLeave(int p) {
+        return countIn(p, State.DRAINED) + countIn(p, State.DEAD) > 0;
+    }
+
+    private boolean mustChange(int p) {
+        return factor(p) != slots.originCount(p) || mustLeave(p);
+    }
+
+    private boolean sharesRack(int p) {
+        for (int i = 1; i < slots.originCount(p) && brokers.hasRacks(); i++) {
+            if (slots.inRackOf(p, slots.origin(p, i)) > 1) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the partition may move; if not, the reason is reported. */
+    private boolean admit(int p) {
+        Optional<String> reason = partitions.get(p).pinned().or(() -> unavailable(p));
+        if (reason.isEmpty()) {
+            reorderable.set(p, !goal.onlyEmptying() && !mustLeave(p));
+            reason = tooFewBrokers(p).or(() -> unsafe(p));
+        }
+        reason.ifPresent(text -> report(p, "cannot be moved", text));
+        return reason.isEmpty();
+    }
+
+    private Optional<String> unavailable(int p) {
+        if (countIn(p, State.ABSENT) > 0) {
+            return Optional.of("one of its brokers is down for maintenance; plan again when it is back");
+        }
+        return countIn(p, State.DEAD) == slots.originCount(p)
+                ? Optional.of("it has no live replica to copy from; start one of its brokers")
+                : Optional.empty();
+    }
+
+    private Optional<String> tooFewBrokers(int p) {
+        int available = brokers.live().length + countIn(p, State.FROZEN);
+        return factor(p) > available
+                ? Optional.of("it needs " + factor(p) + " brokers, but only " + available
+                        + " can hold it; add brokers or choose a lower replication factor")
+                : Optional.empty();
+    }
+
+    /** Asks about a move to brokers that are all new, since the later steps may move any replica. */
+    private Optional<String> unsafe(int p) {
+        Layout.Partition partition = partitions.get(p);
+        if (Math.min(factor(p), slots.originCount(p)) >= partition.minIsr()) {
+            return Optional.empty();
+        }
+        Replicas elsewhere = Replicas.of(IntStream.range(-factor(p), 0).toArray());
+        return MoveState.violatesMinIsr(partition.replicas(), elsewhere, partition.minIsr());
+    }
+
+    private void report(int p, String unchanged, String reason) {
+        String outcome = mustLeave(p)
+                ? "cannot leave drained or dead brokers"
+                : mustChange(p) ? "cannot get replication factor " + factor(p) : unchanged;
+        problems.add(partitions.get(p).id(), outcome, reason, mustChange(p));
+    }
+
+    /** All or nothing, since a move never ends while its target names a dead broker. */
+    private void place(int p) {
+        for (int slot = slots.first(p); slot < slots.end(p); slot++) {
+            slots.put(slot, Slots.NONE);
+        }
+        Arrays.fill(inRack, 0);
+        for (int i = 0; i < factor(p); i++) {
+            int broker = next(p);
+            if (broker == Slots.NONE) {
+                restore(p);
+                report(
+                        p,
+                        "cannot be spread over the racks",
+                        "no broker in a suitable rack has room for it; add or free disk space");
+                return;
+            }
+            slots.put(slots.first(p) + i, broker);
+            inRack[brokers.rack(broker)]++;
+        }
+        reorderable.set(p, !goal.onlyEmptying());
+        release(p);
+    }
+
+    private void restore(int p) {
+        for (int i = 0; i < slots.end(p) - slots.first(p); i++) {
+            slots.put(slots.first(p) + i, i < slots.originCount(p) ? slots.origin(p, i) : Slots.NONE);
+        }
+    }
+
+    private void release(int p) {
+        for (int slot = slots.first(p); slot < slots.first(p) + factor(p); slot++) {
+            int broker = slots.holder(slot);
+            if (brokers.isLive(broker) && (!goal.onlyEmptying() || slots.isCopy(p, broker))) {
+                slots.release(slot);
+            }
+        }
+    }
+
+    /** A broker in a rack with the fewest replicas so far, if possible one that has the partition already. */
+    private int next(int p) {
+        int kept = bestOrigin(p);
+        if (kept != Slots.NONE && (inRack[brokers.rack(kept)] == 0 || !brokers.hasRacks() || mustKeep(p, kept))) {
+            return kept;
+        }
+        int fewest = Integer.MAX_VALUE;
+        int best = Slots.NONE;
+        for (int broker : brokers.live()) {
+            int count = inRack[brokers.rack(broker)];
+            if (count <= fewest && slots.isCopy(p, broker) && !slots.holds(p, broker)) {
+                if (count < fewest) {
+                    fewest = count;
+                    best = Slots.NONE;
+                }
+                if (slots.fits(p, broker) && (best == Slots.NONE || isEmptier(p, broker, best))) {
+                    best = broker;
+                }
+            }
+        }
+        return kept != Slots.NONE && inRack[brokers.rack(kept)] <= fewest ? kept : best;
+    }
+
+    private boolean mustKeep(int p, int broker) {
+        return brokers.state(broker) == State.FROZEN || (goal.onlyEmptying() && factor(p) >= slots.originCount(p));
+    }
+
+    private int bestOrigin(int p) {
+        int best = Slots.NONE;
+        for (int i = 0; i < slots.originCount(p); i++) {
+            int broker = slots.origin(p, i);
+            if (brokers.mayKeep(broker)
+                    && !slots.holds(p, broker)
+                    && (best == Slots.NONE || staysBefore(p, broker, best))) {
+                best = broker;
+            }
+        }
+        return best;
+    }
+
+    private boolean staysBefore(int p, int one, int other) {
+        if (brokers.isLive(one) != brokers.isLive(other)) {
+            return brokers.isLive(other);
+        }
+        if (inRack[brokers.rack(one)] != inRack[brokers.rack(other)]) {
+            return inRack[brokers.rack(one)] < inRack[brokers.rack(other)];
+        }
+        Replicas isr = partitions.get(p).isr();
+        if (isr.contains(brokers.id(one)) != isr.contains(brokers.id(other))) {
+            return isr.contains(brokers.id(one));
+        }
+        return other != slots.origin(p, 0) && isEmptier(p, one, other);
+    }
+
+    private boolean isEmptier(int p, int one, int other) {
+        long difference = !bySize
+                ? slots.topicCount(slots.first(p), one) - slots.topicCount(slots.first(p), other)
+                : slots.size(p) > 0 ? slots.bytes(one) - slots.bytes(other) : 0;
+        return difference != 0 ? difference < 0 : slots.count(one) < slots.count(other);
+    }
+}

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 /**
  * The part of the image that concerns plans and maintenance. Immutable.
  *
- * @param plan empty until it is read in this term, and if it has ended
+ * @param head of the last plan; its moves are read only by the controller that executes it
  * @param formerOrders the replicas of partitions before their reassignment, where the topic's znode has lost their order. An entry may
  *     outlast its reassignment
  * @param ownsThrottles whether ZooKeeper may hold throttles that a controller has set
  */
 public record Operations(
         BrokerMarks marks,
-        Optional<Plan> plan,
+        Optional<PlanHead> head,
         PlanProgress progress,
         SortedMap<PartitionId, Replicas> formerOrders,
         boolean ownsThrottles) {
@@ -24,28 +24,28 @@ public record Operations(
             new Operations(BrokerMarks.NONE, Optional.empty(), PlanProgress.NONE, Collections.emptySortedMap(), false);
 
     /** The plan, unless it has ended. */
-    public Optional<Plan> openPlan() {
-        return plan.filter(each -> !progress.hasEnded(each.head()));
+    public Optional<PlanHead> openPlan() {
+        return head.filter(each -> !progress.hasEnded(each));
     }
 
     public Operations withMarks(BrokerMarks next) {
-        return new Operations(next, plan, progress, formerOrders, ownsThrottles);
+        return new Operations(next, head, progress, formerOrders, ownsThrottles);
     }
 
-    public Operations withPlan(Optional<Plan> next) {
+    public Operations withHead(Optional<PlanHead> next) {
         return new Operations(marks, next, progress, formerOrders, ownsThrottles);
     }
 
     public Operations withProgress(PlanProgress next) {
-        return new Operations(marks, plan, next, formerOrders, ownsThrottles);
+        return new Operations(marks, head, next, formerOrders, ownsThrottles);
     }
 
     public Operations withFormerOrders(SortedMap<PartitionId, Replicas> next) {
         return new Operations(
-                marks, plan, progress, Collections.unmodifiableSortedMap(new TreeMap<>(next)), ownsThrottles);
+                marks, head, progress, Collections.unmodifiableSortedMap(new TreeMap<>(next)), ownsThrottles);
     }
 
     public Operations withOwnThrottles(boolean next) {
-        return new Operations(marks, plan, progress, formerOrders, next);
+        return new Operations(marks, head, progress, formerOrders, next);
     }
 }

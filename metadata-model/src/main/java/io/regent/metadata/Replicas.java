@@ -175,4 +175,9 @@ public final class Replicas {
     public String toString() {
         return Arrays.toString(ids);
     }
+
+    /** Whether both lists have the same ids, in any order. */
+    public boolean hasSameIds(Replicas other) {
+        return size() == other.size() && containsAll(other);
+    }
 }

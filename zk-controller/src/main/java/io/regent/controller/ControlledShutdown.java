@@ -72,7 +72,7 @@ record ControlledShutdown(Term term) {
         if (state.leader() == brokerId) {
             IntPredicate eligible = id -> image.isReplicaEligible(id, partition);
             Optional<LeaderElection.Result> other = LeaderElection.controlledShutdown(
-                    builder.assignment(partition).replicas(), state, eligible);
+                    image.marks().leaderOrder(builder.assignment(partition).replicas()), state, eligible);
             other.ifPresent(result -> builder.elect(partition, result));
         } else if (state.hasLeader()
                 && state.isr().contains(brokerId)

@@ -36,6 +36,8 @@ public final class Controller {
     private final Features features;
     private final ClusterProtocol protocol;
     private final QueryResponses queryResponses;
+    private final Maintenance maintenance;
+    private final PlanExecutor plans;
 
     /** @param term under whose controller epoch it decides */
     public Controller(ControllerSettings settings, Term term) {
@@ -62,6 +64,8 @@ public final class Controller {
         this.features = new Features(term);
         this.protocol = new ClusterProtocol(settings, term);
         this.queryResponses = new QueryResponses(settings, term);
+        this.maintenance = new Maintenance(term);
+        this.plans = new PlanExecutor(settings, term);
     }
 
     /** The term under whose controller epoch it decides. */
@@ -91,6 +95,11 @@ public final class Controller {
             case Event.SettingsReceived responded -> queryResponses.settings(now, responded);
             case Event.ComparisonsTimedOut timedOut -> queryResponses.timedOut(now, timedOut);
             case Event.RebalanceDue due -> elections.rebalance(now);
+            case Event.MarksObserved observed -> maintenance.observed(now, observed);
+            case Event.HandoverDue due -> maintenance.handOver(now);
+            case Event.PlanObserved observed -> plans.observed(now, observed);
+            case Event.PlanStepDue due -> plans.step(now, due);
+            case Event.ThrottlesLeftOver left -> plans.removeThrottles(now);
             case ControllerRequests.CreateTopics request -> topicCreation.requested(now, request);
             case ControllerRequests.CreatePartitions request -> partitionCreation.requested(now, request);
             case ControllerRequests.DeleteTopics request -> topicDeletions.requested(now, request);

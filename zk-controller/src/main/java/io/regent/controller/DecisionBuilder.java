@@ -4,6 +4,7 @@ import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.decision.Decision;
 import io.regent.controller.decision.FollowUps;
 import io.regent.controller.decision.Reason;
+import io.regent.controller.decision.Throttles;
 import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.Assignment;
@@ -47,6 +48,8 @@ final class DecisionBuilder {
     private final SortedSet<Integer> restarted = new TreeSet<>();
     private final SortedSet<Integer> settingsQueries = new TreeSet<>();
     private final SortedMap<Integer, SortedSet<PartitionId>> logEndQueries = new TreeMap<>();
+
+    private Optional<Throttles> throttles = Optional.empty();
 
     /** Whether a comparison has begun to wait, for absent replicas or for responses. */
     private boolean needsTimeout;
@@ -204,6 +207,13 @@ final class DecisionBuilder {
         questioned.add(brokerId);
     }
 
+    /** Replaces all throttles of the controller. */
+    void setThrottles(Throttles wanted) {
+        throttles = Optional.of(wanted);
+        editor.setOperations(
+                editor.operations().withOwnThrottles(!wanted.configs().isEmpty()));
+    }
+
     /** Deletes the znode of an admin request or notification that has been handled. */
     void deleteZnode(ReadZnode znode) {
         consumed.add(znode);
@@ -258,8 +268,8 @@ final class DecisionBuilder {
         dropSettledRequests();
         partitionWarnings.addTo(this);
         OptionalLong timeoutTick = needsTimeout ? OptionalLong.of(tick()) : OptionalLong.empty();
-        FollowUps notices =
-                new FollowUps(learned.build(), questioned, queries(), timeoutTick, restarted, consumed, warnings);
+        FollowUps notices = new FollowUps(
+                learned.build(), questioned, queries(), timeoutTick, restarted, throttles, consumed, warnings);
         return new Decision(editor.delta(), changes, response, beginsTerm, notices);
     }
 }

@@ -19,9 +19,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /** Elections on request, and those that bring leaders back to preferred replicas from time to time. Pure. */
 record Elections(ControllerSettings settings, Term term) {
+
+    /** The most leaders that maintenance or a plan moves in one step. Each partition refuses writes until its whole portion has new roles. */
+    static final int PORTION = 250;
 
     /** A client requested elections (KIP-183, KIP-460). */
     Decision requested(ClusterImage now, ControllerRequests.ElectLeaders request) {
@@ -89,7 +93,9 @@ record Elections(ControllerSettings settings, Term term) {
                 : Outcome.refused(
                         ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
                         "The preferred replica " + assignment.preferredLeader()
-                                + " is offline, shutting down or not in the ISR " + state.isr() + ".");
+                                + (now.marks().isInMaintenance(assignment.preferredLeader())
+                                        ? " is in maintenance."
+                                        : " is offline, shutting down or not in the ISR " + state.isr() + "."));
     }
 
     /** OK is also returned while a log comparison is still running; see {@link PendingElections}. */
@@ -119,16 +125,19 @@ record Elections(ControllerSettings settings, Term term) {
                 : PendingElections.noReplicaAvailable(now, partition);
     }
 
-    private static Optional<LeaderElection.Result> preferred(
-            ClusterImage now, PartitionId partition, Assignment assignment) {
+    /** The election of the preferred replica, if it is possible. */
+    static Optional<LeaderElection.Result> preferred(ClusterImage now, PartitionId partition, Assignment assignment) {
         PartitionState state = now.state(partition);
         return state.exists()
-                ? LeaderElection.preferred(
-                        assignment.replicas(),
-                        state,
-                        id -> now.isReplicaEligible(id, partition)
-                                && !now.claims(partition).doubtful().contains(id))
+                ? LeaderElection.preferred(assignment.replicas(), state, mayTakeOver(now, partition))
                 : Optional.empty();
+    }
+
+    /** Whether a member of the ISR may replace a leader that is still serving. */
+    static IntPredicate mayTakeOver(ClusterImage now, PartitionId partition) {
+        return id -> now.isReplicaEligible(id, partition)
+                && !now.claims(partition).doubtful().contains(id)
+                && !now.marks().isInMaintenance(id);
     }
 
     /** How many partitions a broker is preferred for, and which of them others lead. */

@@ -38,6 +38,12 @@ final class LeaderElection {
                 : Optional.empty();
     }
 
+    /** Another member of the ISR in the place of a leader in maintenance; the ISR stays. */
+    static Optional<Result> handover(Replicas replicas, PartitionState state, IntPredicate eligible) {
+        return firstOf(replicas, eligible.and(state.isr()::contains))
+                .map(leader -> new Result(leader, state.isr(), state.recovery(), Reason.MAINTENANCE));
+    }
+
     /** Another leader in the place of brokers that shut down; these leave the ISR. */
     static Optional<Result> controlledShutdown(Replicas replicas, PartitionState state, IntPredicate eligible) {
         return clean(replicas, state, eligible)

@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * Moves replicas of new partitions away from a controller-only node. Pure.
+ * Moves replicas of new partitions away from a controller-only node and from drained brokers. Pure.
  *
  * <p>UpdateMetadata names that node among the live brokers, as brokers look up their controller there. A Kafka broker that
  * creates a topic by itself (on a client's first use, or that of the offsets) may place replicas on any broker it knows.
@@ -30,23 +30,34 @@ record MisplacedReplicas(OptionalInt controllerOnlyNode) {
      */
     void move(DecisionBuilder builder, ClusterImage image, PartitionId partition) {
         Replicas placed = builder.assignment(partition).replicas();
-        if (controllerOnlyNode.isEmpty()
-                || !placed.contains(controllerOnlyNode.getAsInt())
-                || builder.state(partition).exists()
+        if (builder.state(partition).exists()
                 || builder.state(partition).isUnreadable()
                 || builder.edit().isBeingDeleted(partition.topic())) {
             return;
         }
-        List<Integer> free = substitutes(image.brokers().values(), placed);
-        List<Integer> moved = new ArrayList<>();
         placed.stream()
-                .filter(id -> id != controllerOnlyNode.getAsInt() || !free.isEmpty())
-                .forEach(id -> moved.add(
-                        id == controllerOnlyNode.getAsInt() ? free.get(partition.partition() % free.size()) : id));
-        if (!moved.isEmpty()) {
-            builder.edit().setAssignment(partition, Assignment.of(Replicas.of(moved)));
-            builder.warn("partition " + partition + " was placed on node " + controllerOnlyNode.getAsInt()
-                    + ", which is a controller-only node; its replicas are now " + moved);
+                .filter(id -> isControllerOnly(id) || image.marks().isDrained(id))
+                .forEach(id -> replace(builder, image, partition, id));
+    }
+
+    private boolean isControllerOnly(int id) {
+        return controllerOnlyNode.equals(OptionalInt.of(id));
+    }
+
+    /** Without a substitute the replica stays on a drained broker, which can at least store it. */
+    private void replace(DecisionBuilder builder, ClusterImage image, PartitionId partition, int unfit) {
+        Replicas placed = builder.assignment(partition).replicas();
+        List<Integer> free = substitutes(Placement.candidates(image), placed);
+        Replicas moved = free.isEmpty()
+                ? placed.filter(id -> id != unfit || !isControllerOnly(id))
+                : Replicas.of(placed.stream()
+                        .map(id -> id == unfit ? free.get(partition.partition() % free.size()) : id)
+                        .toArray());
+        if (!moved.isEmpty() && !moved.equals(placed)) {
+            builder.edit().setAssignment(partition, Assignment.of(moved));
+            builder.warn("partition " + partition + " was placed on node " + unfit
+                    + (isControllerOnly(unfit) ? ", which is a controller-only node" : ", which is drained")
+                    + "; its replicas are now " + moved);
         }
     }
 

@@ -52,7 +52,7 @@ public sealed interface MoveState {
             return new Skipped("another client is reassigning it to " + assignment.target());
         }
         Replicas replicas = assignment.replicas();
-        if (!isSameSet(replicas, move.from()) && !isSameSet(replicas, move.to())) {
+        if (!replicas.hasSameIds(move.from()) && !replicas.hasSameIds(move.to())) {
             return new Skipped("its replicas are now " + replicas + ", not " + move.from());
         }
         return beforeStart(move, replicas, image);
@@ -62,12 +62,8 @@ public sealed interface MoveState {
         return assignment.stopping().isEmpty() ? new Done() : new Running(Optional.empty());
     }
 
-    private static boolean isSameSet(Replicas one, Replicas other) {
-        return one.size() == other.size() && one.containsAll(other);
-    }
-
     private static MoveState beforeStart(Move move, Replicas replicas, ClusterImage image) {
-        if (isSameSet(replicas, move.to())) {
+        if (replicas.hasSameIds(move.to())) {
             return new Ready();
         }
         int minIsr = MinIsr.highest(replicas.union(move.to()), move.partition().topic(), image);

@@ -87,13 +87,9 @@ record PartitionCreation(Term term) {
     private static Outcome checkAssignments(ClusterImage now, TopicImage topic, MorePartitions more) {
         int replicationFactor = topic.assignment(0).replicas().size();
         if (more.assignments().isEmpty()) {
-            int brokers = now.brokers().size();
-            return replicationFactor <= brokers
-                    ? Outcome.OK
-                    : refuse(
-                            ErrorCode.INVALID_REPLICATION_FACTOR,
-                            "Replication factor: " + replicationFactor + " larger than available brokers: " + brokers
-                                    + ".");
+            return Placement.shortage(now, replicationFactor)
+                    .map(shortage -> refuse(ErrorCode.INVALID_REPLICATION_FACTOR, shortage))
+                    .orElse(Outcome.OK);
         }
         List<List<Integer>> lists = more.assignments().get();
         int increment = more.totalCount() - topic.partitionCount();
@@ -113,7 +109,7 @@ record PartitionCreation(Term term) {
         if (more.assignments().isPresent()) {
             return more.assignments().get().stream().map(Replicas::of).toList();
         }
-        return Placement.on(now.brokers().values())
+        return Placement.on(Placement.candidates(now))
                 .extend(
                         topic.partitionCount(),
                         more.totalCount() - topic.partitionCount(),
@@ -137,7 +133,7 @@ record PartitionCreation(Term term) {
         for (Replicas replicas : added) {
             PartitionId partition = new PartitionId(topic, number++);
             builder.edit().setAssignment(partition, Assignment.of(replicas));
-            LeaderElection.first(replicas, id -> now.isReplicaEligible(id, partition))
+            LeaderElection.first(now.marks().leaderOrder(replicas), id -> now.isReplicaEligible(id, partition))
                     .ifPresent(first -> builder.elect(partition, first));
         }
     }

@@ -57,7 +57,8 @@ final class PartitionStateDecider {
         }
         builder.checkClaims(partition);
         if (!state.exists()) {
-            LeaderElection.first(replicas, eligible(partition)).ifPresent(first -> builder.elect(partition, first));
+            LeaderElection.first(leaderOrder(replicas), eligible(partition))
+                    .ifPresent(first -> builder.elect(partition, first));
         } else if (isLeaderOnline(partition, replicas, state)) {
             shrinkIsr(partition, replicas, state);
         } else {
@@ -132,11 +133,12 @@ final class PartitionStateDecider {
             return;
         }
         if (!state.exists()) {
-            LeaderElection.first(replicas, eligible(partition)).ifPresent(first -> builder.elect(partition, first));
+            LeaderElection.first(leaderOrder(replicas), eligible(partition))
+                    .ifPresent(first -> builder.elect(partition, first));
             return;
         }
         Reason reason = next.isReassigning() ? Reason.REASSIGNING : Reason.REASSIGNED;
-        LeaderElection.reassigned(replicas, state, trusted(partition), online(partition), reason)
+        LeaderElection.reassigned(leaderOrder(replicas), state, trusted(partition), online(partition), reason)
                 .ifPresentOrElse(result -> builder.elect(partition, result), () -> elect(partition, replicas, state));
     }
 
@@ -192,8 +194,8 @@ final class PartitionStateDecider {
     private void elect(PartitionId partition, Replicas replicas, PartitionState state) {
         IntPredicate trusted = trusted(partition);
         Optional<LeaderElection.Result> elected = LeaderElection.clean(
-                        replicas, state, id -> trusted.test(id) && !restarts.includes(id, partition))
-                .or(() -> LeaderElection.clean(replicas, state, trusted));
+                        leaderOrder(replicas), state, id -> trusted.test(id) && !restarts.includes(id, partition))
+                .or(() -> LeaderElection.clean(leaderOrder(replicas), state, trusted));
         if (elected.isPresent()) {
             builder.elect(partition, elected.get());
             return;
@@ -284,5 +286,9 @@ final class PartitionStateDecider {
 
     private IntPredicate eligible(PartitionId partition) {
         return id -> image.isReplicaEligible(id, partition);
+    }
+
+    private Replicas leaderOrder(Replicas replicas) {
+        return image.marks().leaderOrder(replicas);
     }
 }

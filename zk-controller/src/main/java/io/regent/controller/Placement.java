@@ -1,6 +1,7 @@
 package io.regent.controller;
 
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,6 +9,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -25,6 +27,24 @@ final class Placement {
         this.brokers = brokers;
         this.racks = racks;
         this.rackCount = new HashSet<>(racks.values()).size();
+    }
+
+    /** The brokers that may get new replicas. */
+    static List<BrokerRegistration> candidates(ClusterImage image) {
+        return image.brokers().values().stream()
+                .filter(broker -> !image.marks().isDrained(broker.id()))
+                .toList();
+    }
+
+    /** Why so many replicas cannot be placed; empty if they can. */
+    static Optional<String> shortage(ClusterImage image, int replicationFactor) {
+        int available = candidates(image).size();
+        List<Integer> drained =
+                image.marks().drained().stream().filter(image::isLive).toList();
+        return replicationFactor <= available
+                ? Optional.empty()
+                : Optional.of("Replication factor: " + replicationFactor + " larger than available brokers: "
+                        + available + "." + (drained.isEmpty() ? "" : " Brokers " + drained + " are drained."));
     }
 
     /** Places on these brokers; racks count only when each of them has one. */
@@ -54,10 +74,6 @@ final class Placement {
             }
         }
         return alternating;
-    }
-
-    int brokerCount() {
-        return brokers.size();
     }
 
     /** The partitions of a new topic, placed from a point that the seed chooses. */

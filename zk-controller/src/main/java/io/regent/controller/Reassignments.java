@@ -1,22 +1,15 @@
 package io.regent.controller;
 
 import io.regent.controller.decision.Decision;
-import io.regent.controller.decision.WriteLimits;
-import io.regent.controller.decision.ZnodeChanges;
 import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.ErrorCode;
 import io.regent.controller.event.Event;
 import io.regent.controller.event.Outcome;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
-import io.regent.metadata.PartitionState;
-import io.regent.metadata.Replicas;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,18 +23,13 @@ import java.util.function.Consumer;
  */
 record Reassignments(ControllerSettings settings, Term term) {
 
-    /** The most bytes of a partition's number and brackets in each of the three parts of a topic's znode. */
-    private static final int PARTITION_BYTES = 3 * 14;
-
-    /** The most bytes of a broker id and its comma. */
-    private static final int ID_BYTES = 11;
-
     /** A client requested reassignments, or to cancel some. They replace those that run. */
     Decision requested(ClusterImage now, ControllerRequests.AlterReassignments request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        Step step = new Step(new PartitionStateDecider(builder, settings), now);
+        Reassigner reassigner = new Reassigner(builder, new PartitionStateDecider(builder, settings), now);
         SortedMap<PartitionId, Outcome> results = new TreeMap<>();
-        request.targets().forEach((partition, target) -> results.put(partition, step.alter(partition, target)));
+        request.targets().forEach((partition, target) -> results.put(partition, reassigner.alter(partition, target)));
+        reassigner.finish();
         return builder.build(new ControllerResponse.ReassignmentsAltered(results));
     }
 
@@ -75,118 +63,19 @@ record Reassignments(ControllerSettings settings, Term term) {
 
     /** Starts the znode's reassignments that are not running yet. Invalid ones are logged, and dropped at the end of the step. */
     static void startRequested(DecisionBuilder builder, PartitionStateDecider decider, ClusterImage image) {
-        Step step = new Step(decider, image);
+        if (image.requestedReassignments().isEmpty()) {
+            return;
+        }
+        Reassigner reassigner = new Reassigner(builder, decider, image);
         WarningList warnings = new WarningList();
-        image.requestedReassignments()
-                .ifPresent(orders -> orders.forEach((partition, target) -> {
-                    Outcome outcome = step.alter(partition, Optional.of(target));
-                    if (!outcome.isOk()) {
-                        warnings.add("ignoring the reassignment of " + partition + " to " + target + " requested in "
-                                + ReassignPartitionsZnode.PATH + ": " + outcome.message());
-                    }
-                }));
+        image.requestedReassignments().get().forEach((partition, target) -> {
+            Outcome outcome = reassigner.alter(partition, Optional.of(target));
+            if (!outcome.isOk()) {
+                warnings.add("ignoring the reassignment of " + partition + " to " + target + " requested in "
+                        + ReassignPartitionsZnode.PATH + ": " + outcome.message());
+            }
+        });
+        reassigner.finish();
         warnings.addTo(builder);
-    }
-
-    /** A step under construction; it handles each partition once. */
-    private static final class Step {
-        private final PartitionStateDecider decider;
-        private final ClusterImage now;
-        private final Map<String, Integer> znodeBytes = new HashMap<>();
-
-        Step(PartitionStateDecider decider, ClusterImage now) {
-            this.decider = decider;
-            this.now = now;
-        }
-
-        Outcome alter(PartitionId partition, Optional<Replicas> target) {
-            Assignment current = now.assignment(partition);
-            Outcome outcome = target.map(replicas -> checkTarget(now, current, replicas))
-                    .orElseGet(() -> checkCancel(partition, current));
-            Assignment next = current.reassignTo(target.orElse(current.origin()));
-            if (outcome.isOk()) {
-                outcome = checkPartition(now, partition, next);
-            }
-            if (!outcome.isOk() || next.equals(current)) {
-                return outcome;
-            }
-            if (!fits(partition, next)) {
-                return invalid("The znode of topic '" + partition.topic()
-                        + "' would grow too large; reassign fewer of its partitions at once.");
-            }
-            decider.reassign(partition, next);
-            return outcome;
-        }
-
-        /** Whether the topic's znode still fits with what this step adds to it, by a conservative estimate. */
-        private boolean fits(PartitionId partition, Assignment next) {
-            int before = znodeBytes.computeIfAbsent(
-                    partition.topic(),
-                    name -> ZnodeChanges.topicBytes(now.topic(name).orElseThrow()));
-            int ids = next.replicas().size()
-                    + next.adding().size()
-                    + next.removing().size();
-            int after = before + PARTITION_BYTES + ids * ID_BYTES;
-            if (after > WriteLimits.MAX_ZNODE_BYTES) {
-                return false;
-            }
-            znodeBytes.put(partition.topic(), after);
-            return true;
-        }
-    }
-
-    private static Outcome checkTarget(ClusterImage now, Assignment current, Replicas target) {
-        if (target.isEmpty()) {
-            return invalid("Empty replica list specified in partition reassignment.");
-        }
-        if (target.hasDuplicates()) {
-            return invalid("Duplicate replica ids in partition reassignment replica list: " + target + ".");
-        }
-        if (target.stream().anyMatch(id -> id < 0)) {
-            return invalid("Invalid broker id in replica list: " + target + ".");
-        }
-        Replicas dead = current.reassignTo(target).adding().filter(id -> !now.isLive(id));
-        return dead.isEmpty()
-                ? Outcome.OK
-                : invalid("Replica assignment has brokers that are not alive. Replica list: " + target + ", not alive: "
-                        + dead + ".");
-    }
-
-    private static Outcome checkCancel(PartitionId partition, Assignment current) {
-        return current.isReassigning()
-                ? Outcome.OK
-                : Outcome.refused(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, partition + " is not being reassigned.");
-    }
-
-    private static Outcome checkPartition(ClusterImage now, PartitionId partition, Assignment next) {
-        if (now.isBeingDeleted(partition.topic())) {
-            return Outcome.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The topic is being deleted.");
-        }
-        if (!now.assignment(partition).exists()) {
-            return Outcome.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The partition does not exist.");
-        }
-        PartitionState state = now.state(partition);
-        if (state.isUnreadable()
-                && !next.replicas().containsAll(now.assignment(partition).replicas())) {
-            return invalid(
-                    "The state of " + partition
-                            + " cannot be read, so the replicas that this removes may be the only ones in the ISR. Repair its znode first.");
-        }
-        if (state.exists() && state.isr().stream().noneMatch(next.replicas()::contains)) {
-            // As in KRaft: all replicas that have every acknowledged record would be removed.
-            return invalid("None of the replicas " + next.replicas() + " is in the ISR " + state.isr()
-                    + ": acknowledged records would be lost.");
-        }
-        Replicas removed = state.isr().without(next.replicas());
-        Replicas kept = state.isr().without(removed);
-        if (!removed.isEmpty() && now.claims(partition).doubtful().containsAll(kept) && state.exists()) {
-            return invalid("The replicas " + kept + " did not stop cleanly, so the replicas " + removed
-                    + " may have acknowledged records that they lack. Wait until " + partition + " has a leader.");
-        }
-        return Outcome.OK;
-    }
-
-    private static Outcome invalid(String message) {
-        return Outcome.refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
     }
 }

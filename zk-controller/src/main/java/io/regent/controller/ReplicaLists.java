@@ -5,6 +5,7 @@ import io.regent.metadata.Replicas;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Whether replica lists that a client chose can be used. Pure. */
 final class ReplicaLists {
@@ -15,6 +16,7 @@ final class ReplicaLists {
     static Optional<String> faultOfNewTopic(
             Collection<List<Integer>> lists, int replicationFactor, ClusterImage image) {
         return faultOfShape(lists, replicationFactor)
+                .or(() -> faultOfDrained(lists.stream().flatMap(List::stream), image))
                 .or(() -> lists.stream()
                         .filter(list -> list.stream().noneMatch(image::isLive))
                         .findFirst()
@@ -24,11 +26,20 @@ final class ReplicaLists {
     /** Why these lists cannot be the replicas of partitions that are added to a topic; empty when they can. */
     static Optional<String> faultOfAdded(Collection<List<Integer>> lists, int replicationFactor, ClusterImage image) {
         return faultOfShape(lists, replicationFactor)
+                .or(() -> faultOfDrained(lists.stream().flatMap(List::stream), image))
                 .or(() -> lists.stream()
                         .flatMap(List::stream)
                         .filter(id -> !image.isLive(id))
                         .findFirst()
                         .map(id -> "Unknown broker " + id + " in replica assignment."));
+    }
+
+    /** Why one of these brokers cannot get a new replica; empty unless it is drained. */
+    static Optional<String> faultOfDrained(Stream<Integer> brokers, ClusterImage image) {
+        return brokers.filter(image.marks()::isDrained)
+                .findFirst()
+                .map(id -> "Broker " + id + " is drained and gets no new replicas; 'regent replicas release " + id
+                        + "' ends that.");
     }
 
     private static Optional<String> faultOfShape(Collection<List<Integer>> lists, int replicationFactor) {

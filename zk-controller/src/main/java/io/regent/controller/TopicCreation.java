@@ -134,15 +134,10 @@ record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregis
         if (replicationFactor <= 0) {
             return Plan.refused(ErrorCode.INVALID_REPLICATION_FACTOR, "Replication factor must be larger than 0.");
         }
-        Placement placement = Placement.on(now.brokers().values());
-        if (replicationFactor > placement.brokerCount()) {
-            return Plan.refused(
-                    ErrorCode.INVALID_REPLICATION_FACTOR,
-                    "Replication factor: " + replicationFactor + " larger than available brokers: "
-                            + placement.brokerCount() + ".");
-        }
-        return Plan.of(
-                placement.place(partitions, replicationFactor, topic.random().placementSeed()));
+        return Placement.shortage(now, replicationFactor)
+                .map(shortage -> Plan.refused(ErrorCode.INVALID_REPLICATION_FACTOR, shortage))
+                .orElseGet(() -> Plan.of(Placement.on(Placement.candidates(now))
+                        .place(partitions, replicationFactor, topic.random().placementSeed())));
     }
 
     private Plan chosen(ClusterImage now, NewTopic topic) {
@@ -204,7 +199,9 @@ record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregis
                         .withProvisionalId(topic.random().id()));
         for (int number = 0; number < assignments.size(); number++) {
             PartitionId partition = new PartitionId(topic.name(), number);
-            LeaderElection.first(assignments.get(number).replicas(), id -> now.isReplicaEligible(id, partition))
+            LeaderElection.first(
+                            now.marks().leaderOrder(assignments.get(number).replicas()),
+                            id -> now.isReplicaEligible(id, partition))
                     .ifPresent(first -> builder.elect(partition, first));
         }
     }

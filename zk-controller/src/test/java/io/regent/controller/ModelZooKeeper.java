@@ -11,6 +11,7 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderClaims;
+import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
@@ -25,6 +26,7 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.FeatureZnode;
+import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
@@ -248,6 +250,8 @@ final class ModelZooKeeper {
                     int version = has(put.path()) ? nodes.get(put.path()).version() + 1 : 0;
                     nodes.put(put.path(), Node.of(put.data(), version));
                 }
+                case Write.SetThrottles throttles ->
+                    throw new AssertionError("the model has no throttles: " + throttles);
                 case Write.Ensure ensure -> {
                     if (!has(ensure.path())) {
                         create(ensure.path(), new byte[0]);
@@ -334,7 +338,16 @@ final class ModelZooKeeper {
             }
             KnownBrokers known =
                     KnownBrokersZnode.decode(nodes.get(KnownBrokersZnode.PATH).data());
-            return new StoredHistory(known, claims, written.build(), true);
+            return new StoredHistory(
+                    known,
+                    claims,
+                    written.build(),
+                    Operations.NONE.withFormerOrders(
+                            has(FormerOrdersZnode.PATH)
+                                    ? FormerOrdersZnode.decode(
+                                            nodes.get(FormerOrdersZnode.PATH).data())
+                                    : new TreeMap<>()),
+                    true);
         } catch (BadZnodeException e) {
             throw new AssertionError(e);
         }

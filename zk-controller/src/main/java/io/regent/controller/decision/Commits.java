@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * <p>The active controller and the live brokers are announced first, as this needs no write. Topics follow, each before its
  * partitions. Partitions that get a new leader go first, because clients cannot write to them until then. Then come the requested
  * reassignments, deleted topics, the known brokers, the cluster-wide znodes, and the admin requests and notifications that are
- * handled. All other announcements come last.
+ * handled. All other announcements follow, and last the throttles and progress of a plan.
  */
 public final class Commits implements Iterator<Commit> {
 
@@ -76,6 +76,7 @@ public final class Commits implements Iterator<Commit> {
         this.parts = Stream.of(
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
                         Stream.<Runnable>of(() -> put(ZnodeChanges.ofKnownBrokersExcept(restarted, delta))),
+                        Stream.<Runnable>of(() -> add(ZnodeChanges.ofFormerOrders(delta), notifications.none())),
                         delta.topics().stream().<Runnable>map(name -> () -> addTopic(name)),
                         delta.topics().stream().<Runnable>map(name -> () -> addPartitions(name, false)),
                         Stream.<Runnable>of(this::close, this::addRemainingClaims, this::close),
@@ -90,7 +91,10 @@ public final class Commits implements Iterator<Commit> {
                         // An admin request or notification is deleted only after all of its effects are written.
                         decision.followUps().znodesToDelete().stream()
                                 .<Runnable>map(znode -> () -> put(List.of(new Write.DeleteIfUnchanged(znode)))),
-                        Stream.<Runnable>of(this::close, () -> add(List.of(), notifications.remaining())))
+                        Stream.<Runnable>of(this::close, () -> add(List.of(), notifications.remaining())),
+                        ZnodeChanges.ofPlan(decision).stream()
+                                .<Runnable>map(write -> () ->
+                                        add(new Commit(List.of(write), notifications.none(), false, false, true))))
                 .flatMap(each -> each)
                 .iterator();
     }

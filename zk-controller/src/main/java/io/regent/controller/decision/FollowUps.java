@@ -6,6 +6,7 @@ import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.PartitionSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
  * @param timeoutTick present if a log comparison began to wait: after {@link ControllerSettings#recoveryTimeoutMs} the controller
  *     needs an {@link Event.ComparisonsTimedOut} with this tick
  * @param restarted the brokers whose new registration may be stored as known only after all states of the decision
+ * @param throttles all that are wanted from now on; empty to leave them as they are
  * @param znodesToDelete admin requests and notifications that are handled: they are deleted when all else is written
  * @param warnings for the log, such as a request for a partition that does not exist
  */
@@ -29,12 +31,20 @@ public record FollowUps(
         List<BrokerQuery> queries,
         OptionalLong timeoutTick,
         Set<Integer> restarted,
+        Optional<Throttles> throttles,
         List<ReadZnode> znodesToDelete,
         List<String> warnings) {
 
     /** Nothing follows. */
     public static final FollowUps NONE = new FollowUps(
-            PartitionSet.EMPTY, new TreeSet<>(), List.of(), OptionalLong.empty(), Set.of(), List.of(), List.of());
+            PartitionSet.EMPTY,
+            new TreeSet<>(),
+            List.of(),
+            OptionalLong.empty(),
+            Set.of(),
+            Optional.empty(),
+            List.of(),
+            List.of());
 
     public FollowUps {
         brokersToQuery = Collections.unmodifiableSortedSet(new TreeSet<>(brokersToQuery));

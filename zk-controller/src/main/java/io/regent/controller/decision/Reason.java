@@ -13,6 +13,7 @@ public enum Reason {
     FOLLOWER_GONE("a follower is offline: removed it from the ISR"),
     FOLLOWER_RESTARTED("a follower restarted: bumped the leader epoch to fence a pending request to add it to the ISR"),
     PREFERRED("elected the preferred replica"),
+    MAINTENANCE("the leader is in maintenance: elected another replica in the ISR"),
     CONTROLLED_SHUTDOWN("controlled shutdown: the broker gives up leadership and leaves the ISR"),
     REASSIGNING("a reassignment is in progress"),
     REASSIGNED("the reassignment is complete: dropped the removed replicas"),

@@ -2,6 +2,7 @@ package io.regent.controller.decision;
 
 import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.ThrottlesZnode;
 
 /**
  * One change of ZooKeeper. A commit's writes become one multi that opens with the check of the controller epoch.
@@ -80,4 +81,15 @@ public sealed interface Write {
 
     /** Deletes a znode and whatever is below it, children first; the store expands it. A missing znode is not an error. */
     record DeleteTree(String path) implements Write {}
+
+    /**
+     * Makes the controller's throttles in {@code /config} equal to these, and notifies the brokers. The store finds out what must change, and
+     * keeps the record of which throttles are the controller's. Alone in its commit.
+     */
+    record SetThrottles(Throttles wanted) implements Write {
+        @Override
+        public String path() {
+            return ThrottlesZnode.PATH;
+        }
+    }
 }

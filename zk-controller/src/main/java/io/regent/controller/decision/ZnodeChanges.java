@@ -6,6 +6,8 @@ import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.PlanProgress;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
@@ -13,8 +15,11 @@ import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.FeatureZnode;
+import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.metadata.znode.PlanProgressZnode;
+import io.regent.metadata.znode.PlanZnodes;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import io.regent.metadata.znode.TopicZnode;
@@ -195,5 +200,35 @@ public final class ZnodeChanges {
             }
         }
         return false;
+    }
+
+    /** The former orders of replicas. They go before the reassignments that they belong to. */
+    static List<Write> ofFormerOrders(ClusterDelta delta) {
+        SortedMap<PartitionId, Replicas> orders = delta.after().operations().formerOrders();
+        if (!delta.after().storesClaims()
+                || orders.equals(delta.before().operations().formerOrders())) {
+            return List.of();
+        }
+        return List.of(
+                orders.isEmpty()
+                        ? new Write.DeleteTree(FormerOrdersZnode.PATH)
+                        : new Write.Put(FormerOrdersZnode.PATH, FormerOrdersZnode.encode(orders)));
+    }
+
+    /**
+     * The writes of a plan's step besides its reassignments, each of which may follow only when all before it is durable: progress must not
+     * name a move as throttled or begun that is not.
+     */
+    static List<Write> ofPlan(Decision decision) {
+        List<Write> writes = new ArrayList<>();
+        decision.followUps().throttles().ifPresent(wanted -> writes.add(new Write.SetThrottles(wanted)));
+        PlanProgress progress = decision.image().operations().progress();
+        if (!progress.equals(decision.delta().before().operations().progress())) {
+            writes.add(new Write.Put(PlanProgressZnode.PATH, PlanProgressZnode.encode(progress)));
+            if (progress.status().phase().hasEnded()) {
+                writes.add(new Write.DeleteTree(PlanZnodes.chunksPath(progress.planId())));
+            }
+        }
+        return writes;
     }
 }

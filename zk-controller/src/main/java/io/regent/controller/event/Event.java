@@ -2,14 +2,17 @@ package io.regent.controller.event;
 
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.decision.FollowUps;
+import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.MinIsrOverrides;
+import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.PlanHead;
 import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.Replicas;
@@ -265,6 +268,30 @@ public sealed interface Event {
 
     /** It is time to see whether leaders should move back to preferred replicas. */
     record RebalanceDue() implements Event {}
+
+    /** What {@code /regent/marks} holds. */
+    record MarksObserved(BrokerMarks marks) implements Event {}
+
+    /** What {@code /regent/plan} holds; empty if there is no such znode, or it is invalid. */
+    record PlanObserved(Optional<PlanHead> head) implements Event {}
+
+    /** It is time to see whether brokers in maintenance lead partitions that others could lead. */
+    record HandoverDue() implements Event {}
+
+    /**
+     * It is time for the next step of a plan. The last one is durable, and brokers have had time to learn its throttles.
+     *
+     * @param moves all moves of the plan with this id; none if they cannot be read
+     */
+    record PlanStepDue(String planId, List<Move> moves, PlanReadings readings) implements Event {
+        @Override
+        public String toString() {
+            return "PlanStepDue(" + planId + ")";
+        }
+    }
+
+    /** The controller has throttles, but no plan that needs them. */
+    record ThrottlesLeftOver() implements Event {}
 
     /** A request of a client or a broker, which waits for its {@link ControllerResponse}. */
     sealed interface Request extends Event

@@ -4,6 +4,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderClaims;
+import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
@@ -20,29 +21,34 @@ import java.util.TreeMap;
  * What ZooKeeper holds for a new term about earlier ones, besides the image. Another controller may have changed partition states since
  * any of it was written. Immutable.
  *
+ * @param operations what controllers have stored of them: neither marks nor a head
  * @param isWritable whether the znodes of known brokers and claims exist, so that the term can keep them current
  */
 public record StoredHistory(
         KnownBrokers knownBrokers,
         SortedMap<PartitionGroup, LeaderClaimsZnode.Content> claims,
         StateZxids stateZxids,
+        Operations operations,
         boolean isWritable) {
 
     /** Nothing is known, and nothing is stored. */
     public static final StoredHistory NONE =
-            new StoredHistory(KnownBrokers.NONE, new TreeMap<>(), StateZxids.NONE, false);
+            new StoredHistory(KnownBrokers.NONE, new TreeMap<>(), StateZxids.NONE, Operations.NONE, false);
 
     public StoredHistory {
         claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
     }
 
     public StoredHistory with(StateZxids zxids) {
-        return new StoredHistory(knownBrokers, claims, zxids, isWritable);
+        return new StoredHistory(knownBrokers, claims, zxids, operations, isWritable);
     }
 
-    /** The image with the known brokers, and with those claims that still hold. */
+    /** The image with the known brokers, the progress of the plan, and with those claims that still hold. */
     public ClusterImage addTo(ClusterImage loaded) {
         ImageEditor editor = loaded.edit().loadKnownBrokers(knownBrokers, isWritable);
+        editor.setOperations(operations
+                .withMarks(loaded.marks())
+                .withHead(loaded.operations().head()));
         claims.forEach((group, content) -> editor.loadClaims(group, valid(loaded, group, content)));
         return editor.image();
     }

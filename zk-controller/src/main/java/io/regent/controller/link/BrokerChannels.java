@@ -9,15 +9,18 @@ import io.regent.controller.port.LinkEvent;
 import io.regent.controller.transport.BrokerConnection;
 import io.regent.controller.transport.BrokerTransport;
 import io.regent.controller.transport.Connector;
+import io.regent.controller.transport.DiskQueries;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.transport.NettyTransport;
 import io.regent.controller.transport.Obstacle;
+import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.TopicImage;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,6 +54,7 @@ public final class BrokerChannels implements BrokerLink {
     private final LinkSettings settings;
     private final Connector connector;
     private final BrokerTransport transport;
+    private final DiskQueries diskQueries;
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.controller", "ControllerChannelManager");
     private final Map<Integer, BrokerChannel> channels = new ConcurrentHashMap<>();
 
@@ -76,6 +80,7 @@ public final class BrokerChannels implements BrokerLink {
         this.settings = settings;
         this.connector = connector;
         this.transport = transport;
+        this.diskQueries = new DiskQueries(transport.nextLoop());
         metrics.newGauge(
                 TOTAL_QUEUE_SIZE,
                 () -> channels.values().stream()
@@ -184,6 +189,14 @@ public final class BrokerChannels implements BrokerLink {
     @Override
     public CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
         return transport.survey(broker);
+    }
+
+    @Override
+    public CompletableFuture<BrokerDisks> disks(BrokerRegistration broker, Optional<List<PartitionId>> partitions) {
+        return endpoint(broker)
+                .map(at -> diskQueries.query(broker.id(), at, partitions))
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new IOException("broker " + broker.id() + " has no usable listener")));
     }
 
     @Override

@@ -58,6 +58,7 @@ final class ActiveTerm {
     private final CommitQueue.Delays delays;
     private final long recoveryTimeoutMs;
     private final StateChangeLog stateChangeLog;
+    private final PlanPacer pacer;
     private final WarningThrottle warnings = new WarningThrottle();
 
     /** The topics whose creation is not durable yet. */
@@ -105,6 +106,7 @@ final class ActiveTerm {
         this.ports = ports;
         this.observer = observer;
         this.stateChangeLog = new StateChangeLog(term);
+        this.pacer = new PlanPacer(term, ports, delays, this::add);
         this.commits = new CommitQueue(term, ports.store(), ports.timers(), delays, this::announce);
     }
 
@@ -319,6 +321,7 @@ final class ActiveTerm {
 
     private void durable(Waiting event, Decision decision, int commitCount) {
         observer.durable(decision, commitCount);
+        pacer.durable(event.event(), decision);
         decision.followUps().queries().forEach(query -> ports.link().query(term, query));
         decision.followUps()
                 .timeoutTick()
@@ -369,6 +372,10 @@ final class ActiveTerm {
     /** How many brokers refuse this term's epoch. */
     int brokersRefusingEpoch() {
         return refusingEpoch.size();
+    }
+
+    void movesRead(StoreEvent.MovesRead read) {
+        pacer.movesRead(read.planId(), read.moves());
     }
 
     void committed(long ticket) {

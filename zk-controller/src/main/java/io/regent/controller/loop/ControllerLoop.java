@@ -343,8 +343,10 @@ public final class ControllerLoop {
             case StoreEvent.CommitCollided collided
             when isCurrent(collided.term()) ->
                 renewTerm("a commit conflicted with another client's write: " + collided.reason());
+            case StoreEvent.MovesRead read when isCurrent(read.term()) -> activeTerm.movesRead(read);
             // The rest is about a term that is over.
             case StoreEvent.ImageStale late -> {}
+            case StoreEvent.MovesRead late -> {}
             case StoreEvent.Committed late -> {}
             case StoreEvent.CommitFailed late -> {}
             case StoreEvent.CommitCollided late -> {}

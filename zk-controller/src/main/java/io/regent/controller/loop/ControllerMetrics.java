@@ -167,6 +167,11 @@ public final class ControllerMetrics implements AutoCloseable {
             case ControllerRequests.AlterReassignments request -> 5;
             case ControllerRequests.ListReassignments request -> 15;
             case Event.RebalanceDue due -> 6;
+            case Event.PlanObserved observed -> 5;
+            case Event.PlanStepDue due -> 5;
+            case Event.ThrottlesLeftOver left -> 5;
+            case Event.MarksObserved observed -> 7;
+            case Event.HandoverDue due -> 7;
             case Event.PreferredElectionsObserved ordered -> 7;
             case Event.IsrChangesObserved changes -> 9;
             case Event.LogDirEventsObserved failures -> 11;

@@ -8,8 +8,14 @@ import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.Timers;
 import io.regent.controller.threads.EssentialThreads;
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.BrokerRegistration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
@@ -131,6 +137,16 @@ public final class ControllerNode implements AutoCloseable {
     /** Whether any node may have just died. Work that can wait should then leave the processors to the failover. */
     public boolean hasSuspects() {
         return peers.hasSuspects();
+    }
+
+    /** The free space and the sizes of all logs of those of these brokers that respond. The future never fails. */
+    public CompletableFuture<Map<Integer, BrokerDisks>> disks(Collection<BrokerRegistration> brokers) {
+        Map<Integer, BrokerDisks> disks = new ConcurrentHashMap<>();
+        return CompletableFuture.allOf(brokers.stream()
+                        .map(broker -> link.disks(broker, Optional.empty())
+                                .thenAccept(reported -> disks.put(broker.id(), reported)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .handle((all, failure) -> Map.copyOf(disks));
     }
 
     /** The last terms of this node, and the last deaths that it noticed. */

@@ -4,8 +4,12 @@ import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.fitness.BrokerSurvey;
+import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.PartitionId;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -51,6 +55,16 @@ public interface BrokerLink extends AutoCloseable {
     /** Asks the broker what a controller must know about it, in any term or none. The future never fails, and completes on any thread. */
     default CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
         return CompletableFuture.completedFuture(BrokerSurvey.blank(broker));
+    }
+
+    /**
+     * Asks a broker for its free space and the sizes of its logs. The future fails if the broker cannot be reached or refuses, and completes on
+     * any thread. Any thread.
+     *
+     * @param partitions empty for all
+     */
+    default CompletableFuture<BrokerDisks> disks(BrokerRegistration broker, Optional<List<PartitionId>> partitions) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this link reads no sizes"));
     }
 
     /** The brokers that currently refuse this node's certificate, login or requests. */

@@ -2,6 +2,7 @@ package io.regent.controller.port;
 
 import io.regent.controller.Term;
 import io.regent.controller.decision.Write;
+import io.regent.metadata.PlanHead;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -38,6 +39,9 @@ public interface CoordinationStore extends AutoCloseable {
      * controller is alive after all, the epoch fences it.
      */
     void replaceDeadController(int controllerId);
+
+    /** Reads the moves of a plan. The outcome is {@link StoreEvent.MovesRead}, unless the term ends first. */
+    void readMoves(Term term, PlanHead head);
 
     /** Hints that about this many writes of the term follow without a pause. Called before the first of them. No outcome. */
     void expectWrites(Term term, int writes);

@@ -5,6 +5,7 @@ import io.regent.controller.event.Event;
 import io.regent.controller.event.StoredHistory;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Move;
 import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.TopicId;
 import java.util.List;
@@ -105,6 +106,9 @@ public sealed interface StoreEvent {
 
     /** A change that the loop only passes on to the core. */
     record Observed(Event event) implements StoreEvent {}
+
+    /** @param moves none if a part of them is missing or cannot be parsed */
+    record MovesRead(Term term, String planId, List<Move> moves) implements StoreEvent {}
 
     /** The image differs from ZooKeeper, for example because a znode that could not be parsed was repaired. */
     record ImageStale(String reason) implements StoreEvent {}

@@ -5,6 +5,7 @@ import io.regent.controller.decision.Write;
 import io.regent.controller.port.CoordinationStore;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.StoreEvent;
+import io.regent.metadata.PlanHead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -101,4 +102,7 @@ final class FakeStore implements CoordinationStore {
 
     @Override
     public void close() {}
+
+    @Override
+    public void readMoves(Term term, PlanHead head) {}
 }

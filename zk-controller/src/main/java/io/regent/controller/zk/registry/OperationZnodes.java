@@ -1,6 +1,7 @@
 package io.regent.controller.zk.registry;
 
 import com.google.common.collect.Lists;
+import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.RetriedCall;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
@@ -163,12 +164,36 @@ public final class OperationZnodes {
             throw new IllegalArgumentException("plan " + read.openPlan().get().id() + " has not ended");
         }
         Op setMarks = write(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(marks));
-        return storeChunks(plan)
-                .thenCompose(stored ->
-                        swap(PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(plan.head()), List.of(setMarks)));
+        return RetriedCall.call(session, handle -> handle.children(PlanZnodes.MOVES))
+                .thenCompose(older -> storeChunks(plan)
+                        .thenCompose(stored -> swap(
+                                PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(plan.head()), List.of(setMarks)))
+                        .thenCompose(isStored -> deleteChunks(
+                                        isStored
+                                                ? older.stream()
+                                                        .filter(id -> !id.equals(
+                                                                plan.head().id()))
+                                                        .toList()
+                                                : List.of(plan.head().id()))
+                                .thenApply(done -> isStored)));
     }
 
-    /** The chunks of a plan whose head is never written are deleted when the next plan ends. */
+    /** Deletes what a command or a controller that died has left behind. If that fails, the next plan tries again. */
+    private CompletableFuture<Boolean> deleteChunks(List<String> planIds) {
+        return RetriedCall.call(
+                        session,
+                        handle -> Calls.pipeline(
+                                planIds.stream().map(PlanZnodes::chunksPath).toList(),
+                                1,
+                                parent -> handle.children(parent)
+                                        .thenCompose(names -> handle.multi(Stream.concat(
+                                                        names.stream().map(name -> parent + "/" + name),
+                                                        Stream.of(parent))
+                                                .map(path -> Op.delete(path, -1))
+                                                .toList()))))
+                .handle((deleted, failure) -> failure == null);
+    }
+
     private CompletableFuture<Boolean> storeChunks(Plan plan) {
         CompletableFuture<Boolean> stored = ensureRoot();
         for (String parent :

@@ -7,15 +7,19 @@ import io.regent.controller.zk.client.WatchedZnode;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
+import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.MinIsrOverrides;
+import io.regent.metadata.Operations;
+import io.regent.metadata.PlanHead;
 import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.TopicDeletion;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
@@ -24,6 +28,7 @@ import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.IsrChangeZnode;
 import io.regent.metadata.znode.LogDirEventZnode;
+import io.regent.metadata.znode.PlanZnodes;
 import io.regent.metadata.znode.PreferredElectionZnode;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
@@ -65,6 +70,8 @@ final class ControllerWatches {
     private final WatchedZnode<Event.BrokerConfigObserved> brokerConfig;
     private final WatchedZnode<ZnodeCopy<ProducerIdBlock>> producerIds;
     private final WatchedZnode<ZnodeCopy<FinalizedFeatures>> features;
+    private final WatchedZnode<BrokerMarks> marks;
+    private final WatchedZnode<Optional<PlanHead>> plan;
 
     private Optional<List<String>> unreportedSilence = Optional.empty();
 
@@ -181,6 +188,20 @@ final class ControllerWatches {
                 ZnodeCopy.absent(),
                 handle -> reader.readCopy(handle, FeatureZnode.PATH, znode -> FeatureZnode.decode(znode.data())),
                 found -> new StoreEvent.Observed(new Event.FeaturesObserved(found)));
+        marks = addImagePart(
+                BrokerMarksZnode.PATH,
+                AddWatchMode.PERSISTENT,
+                BrokerMarks.NONE,
+                handle -> reader.readCopy(handle, BrokerMarksZnode.PATH, znode -> BrokerMarksZnode.decode(znode.data()))
+                        .thenApply(copy -> copy.content().orElse(BrokerMarks.NONE)),
+                found -> new StoreEvent.Observed(new Event.MarksObserved(found)));
+        plan = addImagePart(
+                PlanZnodes.HEAD,
+                AddWatchMode.PERSISTENT,
+                Optional.empty(),
+                handle -> reader.readCopy(handle, PlanZnodes.HEAD, znode -> PlanZnodes.decodeHead(znode.data()))
+                        .thenApply(ZnodeCopy::content),
+                head -> new StoreEvent.Observed(new Event.PlanObserved(head)));
         addRequest(PreferredElectionZnode.PATH, adminReaders::preferredElections);
         addRequest(IsrChangeZnode.PARENT, adminReaders::isrChanges);
         addRequest(LogDirEventZnode.PARENT, adminReaders::logDirEvents);
@@ -258,6 +279,7 @@ final class ControllerWatches {
                 .setMinIsrOverrides(brokerConfig.last().minIsr())
                 .setProducerIds(producerIds.last())
                 .setFeatures(features.last())
+                .setOperations(Operations.NONE.withMarks(marks.last()).withHead(plan.last()))
                 .image();
     }
 

@@ -7,24 +7,30 @@ import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionGroup;
+import io.regent.metadata.PlanProgress;
 import io.regent.metadata.StateZxids;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.LeaderClaimsZnode;
+import io.regent.metadata.znode.PlanProgressZnode;
+import io.regent.metadata.znode.ThrottlesZnode;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the known brokers and the leader claims for a term that has just begun. Only the active controller writes them, so standbys
+ * Reads the known brokers, the leader claims and the progress of the plan for a term that has just begun. Only the active controller writes them, so standbys
  * need not watch them. In a healthy cluster this takes one round trip. Session's thread only.
  */
 record HistoryLoader(ZkHandle handle, int maxInFlight) {
@@ -32,6 +38,9 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryLoader.class);
 
     private static final List<String> ROOTS = List.of(KnownBrokersZnode.PATH, LeaderClaimsZnode.PARENT);
+
+    private static final List<String> OPERATIONS =
+            List.of(PlanProgressZnode.PATH, FormerOrdersZnode.PATH, ThrottlesZnode.PATH);
 
     /** A znode of claims has up to about 50 kB, and the reply must stay below the client's limit. */
     private static final int BATCH = 100;
@@ -47,16 +56,21 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
     }
 
     private CompletableFuture<StoredHistory> load(Supplier<CompletableFuture<Boolean>> ifRootsAreMissing) {
-        CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(ROOTS);
+        CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(
+                Stream.concat(ROOTS.stream(), OPERATIONS.stream()).toList());
         CompletableFuture<SortedMap<PartitionGroup, LeaderClaimsZnode.Content>> claims =
                 handle.children(LeaderClaimsZnode.PARENT).thenCompose(this::claims);
-        return roots.thenCompose(read -> (read.stream().allMatch(Optional::isPresent)
+        return roots.thenCompose(read -> (read.subList(0, ROOTS.size()).stream().allMatch(Optional::isPresent)
                         ? CompletableFuture.completedFuture(true)
                         : ifRootsAreMissing.get())
                 .thenCombine(
                         claims,
-                        (isWritable, found) ->
-                                new StoredHistory(knownBrokers(read.getFirst()), found, StateZxids.NONE, isWritable)));
+                        (isWritable, found) -> new StoredHistory(
+                                knownBrokers(read.getFirst()),
+                                found,
+                                StateZxids.NONE,
+                                operations(read.subList(ROOTS.size(), read.size())),
+                                isWritable)));
     }
 
     private CompletableFuture<Boolean> createRoots() {
@@ -85,13 +99,25 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
     }
 
     private static KnownBrokers knownBrokers(Optional<Znode> znode) {
+        return decoded(znode, found -> KnownBrokersZnode.decode(found.data())).orElse(KnownBrokers.NONE);
+    }
+
+    /** Without its progress a plan begins again, and finds the moves that are done. */
+    private static Operations operations(List<Optional<Znode>> read) {
+        return Operations.NONE
+                .withProgress(decoded(read.get(0), found -> PlanProgressZnode.decode(found.data()))
+                        .orElse(PlanProgress.NONE))
+                .withFormerOrders(decoded(read.get(1), found -> FormerOrdersZnode.decode(found.data()))
+                        .orElseGet(TreeMap::new))
+                .withOwnThrottles(read.get(2).isPresent());
+    }
+
+    private static <T> Optional<T> decoded(Optional<Znode> znode, ZnodeReader.Decoder<T> decoder) {
         try {
-            return znode.isEmpty()
-                    ? KnownBrokers.NONE
-                    : KnownBrokersZnode.decode(znode.get().data());
+            return znode.isEmpty() ? Optional.empty() : Optional.of(decoder.decode(znode.get()));
         } catch (BadZnodeException e) {
             LOG.warn("{}. The controller overwrites it.", e.getMessage());
-            return KnownBrokers.NONE;
+            return Optional.empty();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.store;
 
+import io.regent.controller.decision.Throttles;
 import io.regent.controller.decision.Write;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;
@@ -18,7 +19,7 @@ import org.apache.zookeeper.Op;
 
 /**
  * Turns writes into the operations of multis. Looks up in ZooKeeper what a {@link Write.Ensure}, {@link Write.Put},
- * {@link Write.DeleteIfUnchanged} or {@link Write.DeleteTree} leaves open. Session's thread only.
+ * {@link Write.DeleteIfUnchanged}, {@link Write.DeleteTree} or {@link Write.SetThrottles} leaves open. Session's thread only.
  */
 record WriteExpansion(ZkHandle handle, int maxInFlight) {
 
@@ -28,7 +29,8 @@ record WriteExpansion(ZkHandle handle, int maxInFlight) {
                 .anyMatch(write -> write instanceof Write.Ensure
                         || write instanceof Write.Put
                         || write instanceof Write.DeleteIfUnchanged
-                        || write instanceof Write.DeleteTree);
+                        || write instanceof Write.DeleteTree
+                        || write instanceof Write.SetThrottles);
     }
 
     /** The operations of writes that need no lookup. */
@@ -38,6 +40,10 @@ record WriteExpansion(ZkHandle handle, int maxInFlight) {
 
     /** The operations of these writes, divided into multis at each tree that is deleted. */
     CompletableFuture<List<List<Op>>> expand(List<Write> writes) {
+        if (writes.getFirst() instanceof Write.SetThrottles(Throttles wanted)) {
+            return ThrottleWrites.expand(handle, wanted, maxInFlight);
+        }
+
         List<String> open = writes.stream()
                 .filter(write -> write instanceof Write.Ensure
                         || write instanceof Write.Put
@@ -147,6 +153,8 @@ record WriteExpansion(ZkHandle handle, int maxInFlight) {
             case Write.DeleteIfUnchanged consume ->
                 Op.delete(consume.path(), consume.znode().version());
             case Write.Delete delete -> Op.delete(delete.path(), delete.expectedVersion());
+            case Write.SetThrottles throttles ->
+                throw new IllegalArgumentException("throttles need a commit of their own");
             case Write.DeleteTree tree ->
                 throw new IllegalArgumentException(tree + " does not map to a single operation");
         };

@@ -18,6 +18,7 @@ import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.RegistrationMarks;
 import io.regent.controller.zk.registry.SilenceReporter;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.PlanHead;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
@@ -173,6 +174,23 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 election.run(from);
             }
         });
+    }
+
+    @Override
+    public void readMoves(Term term, PlanHead head) {
+        session.thread()
+                .execute(() -> session.handle()
+                        .filter(handle -> isActive(term))
+                        .ifPresent(handle -> Calls.then(
+                                new MovesReader(handle).read(head),
+                                moves -> report(new StoreEvent.MovesRead(term, head.id(), moves)),
+                                failure -> {
+                                    LOG.warn(
+                                            "Cannot read the moves of plan {}; retrying: {}",
+                                            head.id(),
+                                            failure.getMessage());
+                                    session.thread().schedule(ZkSession.RETRY_MS, () -> readMoves(term, head));
+                                })));
     }
 
     @Override

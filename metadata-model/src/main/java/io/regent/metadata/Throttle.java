@@ -1,0 +1,76 @@
+package io.regent.metadata;
+
+import com.google.common.base.Splitter;
+import com.google.common.primitives.Longs;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The value that a controller gives one throttle key in the configuration of a broker or topic (KIP-73). Pure.
+ *
+ * @param value a rate in bytes a second, or a list of {@code partition:broker}
+ * @param replaced the rate that another client had set; empty for lists
+ */
+public record Throttle(String value, Optional<String> replaced) {
+    public static final String LEADER_RATE = "leader.replication.throttled.rate";
+    public static final String FOLLOWER_RATE = "follower.replication.throttled.rate";
+    public static final String LEADER_REPLICAS = "leader.replication.throttled.replicas";
+    public static final String FOLLOWER_REPLICAS = "follower.replication.throttled.replicas";
+
+    private static final String ALL_REPLICAS = "*";
+
+    /**
+     * One key after a change.
+     *
+     * @param configured its value; empty if it is not set
+     * @param owned the controller's part of it
+     */
+    public record Change(Optional<String> configured, Optional<Throttle> owned) {}
+
+    /**
+     * Takes the controller's part out of a key and puts the wanted one in. What other clients have set stays: their entries of a list, and
+     * their rate if it is lower. A higher rate is restored when none is wanted any more.
+     */
+    public static Change change(
+            String key, Optional<String> configured, Optional<Throttle> owned, Optional<String> wanted) {
+        return key.equals(LEADER_RATE) || key.equals(FOLLOWER_RATE)
+                ? changeRate(configured, owned, wanted)
+                : changeList(configured, owned, wanted);
+    }
+
+    private static Change changeRate(Optional<String> configured, Optional<Throttle> owned, Optional<String> wanted) {
+        boolean isOurs = owned.isPresent() && owned.map(Throttle::value).equals(configured);
+        Optional<String> foreign = isOurs ? owned.get().replaced() : configured;
+        if (wanted.isEmpty()
+                || foreign.filter(rate -> rate(rate) <= rate(wanted.get())).isPresent()) {
+            return new Change(foreign, Optional.empty());
+        }
+        return new Change(wanted, Optional.of(new Throttle(wanted.get(), foreign)));
+    }
+
+    /** A rate that is no number limits nothing. */
+    private static long rate(String text) {
+        return Optional.ofNullable(Longs.tryParse(text.trim())).orElse(Long.MAX_VALUE);
+    }
+
+    private static Change changeList(Optional<String> configured, Optional<Throttle> owned, Optional<String> wanted) {
+        Set<String> all = entries(configured);
+        all.removeAll(entries(owned.map(Throttle::value)));
+        Set<String> ours = all.contains(ALL_REPLICAS) ? new LinkedHashSet<>() : entries(wanted);
+        ours.removeAll(all);
+        all.addAll(ours);
+        return new Change(
+                all.equals(entries(configured)) ? configured : joined(all),
+                joined(ours).map(list -> new Throttle(list, Optional.empty())));
+    }
+
+    private static Set<String> entries(Optional<String> list) {
+        return new LinkedHashSet<>(
+                Splitter.on(',').trimResults().omitEmptyStrings().splitToList(list.orElse("")));
+    }
+
+    private static Optional<String> joined(Set<String> entries) {
+        return entries.isEmpty() ? Optional.empty() : Optional.of(String.join(",", entries));
+    }
+}

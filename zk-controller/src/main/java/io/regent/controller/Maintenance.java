@@ -1,0 +1,47 @@
+package io.regent.controller;
+
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Moves leadership away from brokers in maintenance. They stay in their ISRs and assignments, so nothing is copied and nothing has to be
+ * undone. Other elections avoid them by {@link BrokerMarks#leaderOrder}. Pure.
+ */
+record Maintenance(Term term) {
+
+    Decision observed(ClusterImage now, Event.MarksObserved event) {
+        return handOver(now.edit()
+                .setOperations(now.operations().withMarks(event.marks()))
+                .image());
+    }
+
+    /** Hands over one portion of the partitions that marked brokers lead and another member of the ISR could. */
+    Decision handOver(ClusterImage now) {
+        DecisionBuilder builder = new DecisionBuilder(now, term);
+        now.marks().maintenance().keySet().stream()
+                .flatMap(id -> ledBy(id, now))
+                .flatMap(partition -> successor(now, partition).map(result -> Map.entry(partition, result)).stream())
+                .limit(Elections.PORTION)
+                .forEach(election -> builder.elect(election.getKey(), election.getValue()));
+        return builder.build();
+    }
+
+    private static Stream<PartitionId> ledBy(int brokerId, ClusterImage now) {
+        return now.topicsOf(brokerId).stream()
+                .filter(topic -> !now.isBeingDeleted(topic.name()))
+                .flatMap(topic -> IntStream.range(0, topic.partitionCount())
+                        .filter(number -> topic.state(number).leader() == brokerId)
+                        .mapToObj(number -> new PartitionId(topic.name(), number)));
+    }
+
+    private static Optional<LeaderElection.Result> successor(ClusterImage now, PartitionId partition) {
+        return LeaderElection.handover(
+                now.assignment(partition).replicas(), now.state(partition), Elections.mayTakeOver(now, partition));
+    }
+}

@@ -1,0 +1,98 @@
+package io.regent.controller;
+
+import io.regent.controller.event.PlanReadings;
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.PlanHead;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Counts the copies of a plan that are in progress, and decides whether one more may begin. Used by one thread, for one step. */
+final class MoveSlots {
+
+    static final String WAITS_FOR_TURN = "it waits for its turn";
+
+    /** The most moves that are prepared or running in the whole cluster. It bounds the progress znode and the record of throttles. */
+    static final int MAX_ACTIVE = 1_000;
+
+    /**
+     * The most topics that get new throttles in one step. Each change leaves a notification in ZooKeeper for 15 minutes, and the list of
+     * them must fit into one response.
+     */
+    static final int MAX_THROTTLED_TOPICS = 4;
+
+    private final ClusterImage now;
+    private final PlanHead head;
+    private final PlanReadings readings;
+    private final Map<Integer, Integer> sending = new HashMap<>();
+    private final Map<Integer, Integer> receiving = new HashMap<>();
+    private final Map<Integer, Long> reservedBytes = new HashMap<>();
+    private final Set<String> throttledTopics = new HashSet<>();
+    private int active;
+
+    MoveSlots(ClusterImage now, PlanHead head, PlanReadings readings) {
+        this.now = now;
+        this.head = head;
+        this.readings = readings;
+    }
+
+    /** Whether the leader and the new replicas have a free slot. A leader that is idle may exceed the limit with one move. */
+    boolean hasTurn(Move move) {
+        int copies = 0;
+        for (int i = 0; i < move.to().size(); i++) {
+            int id = move.to().get(i);
+            if (!move.from().contains(id)) {
+                copies++;
+                if (receiving.getOrDefault(id, 0) >= head.movesPerBroker()) {
+                    return false;
+                }
+            }
+        }
+        int sent = sending.getOrDefault(now.state(move.partition()).leader(), 0);
+        return active < MAX_ACTIVE && (sent == 0 || sent + copies <= head.movesPerBroker());
+    }
+
+    boolean mayThrottle(Move move) {
+        return head.bytesPerSecond().isEmpty()
+                || throttledTopics.size() < MAX_THROTTLED_TOPICS
+                || throttledTopics.contains(move.partition().topic());
+    }
+
+    /** Why a move that is ready must wait. One that replaces a dead replica does not wait for ISRs, since it makes the cluster safer. */
+    Optional<String> obstacle(Move move) {
+        if (!hasTurn(move)) {
+            return Optional.of(WAITS_FOR_TURN);
+        }
+        if (readings.shrunk().isPresent() && move.removed().stream().allMatch(now::isLive)) {
+            return Optional.of("it is held back while ISRs shrink, last that of "
+                    + readings.shrunk().get());
+        }
+        return move.added().stream()
+                .filter(id -> move.bytes() > Math.max(0, readings.roomBytes(id) - reservedBytes.getOrDefault(id, 0L)))
+                .mapToObj(id -> "it would leave less than " + BrokerDisks.RESERVE_PERCENT + " % of a disk of broker "
+                        + id + " free")
+                .findFirst();
+    }
+
+    void prepare(Move move) {
+        throttledTopics.add(move.partition().topic());
+        take(move);
+    }
+
+    /** A replica that is in sync or on a dead broker copies nothing, so a move that is stuck does not block others. */
+    void take(Move move) {
+        active++;
+        PartitionState state = now.state(move.partition());
+        move.added().without(state.isr()).stream().filter(now::isLive).forEach(id -> {
+            sending.merge(state.leader(), 1, Integer::sum);
+            receiving.merge(id, 1, Integer::sum);
+            long copied = readings.logBytes(id, move.partition()).orElse(0L);
+            reservedBytes.merge(id, Math.max(0, readings.bytesOf(move) - copied), Long::sum);
+        });
+    }
+}

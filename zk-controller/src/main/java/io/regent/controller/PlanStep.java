@@ -1,0 +1,264 @@
+package io.regent.controller;
+
+import io.regent.controller.decision.Throttles;
+import io.regent.controller.event.Event;
+import io.regent.controller.event.Outcome;
+import io.regent.controller.event.PlanReadings;
+import io.regent.metadata.Assignment;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PlanHead;
+import io.regent.metadata.PlanHead.Command;
+import io.regent.metadata.PlanProgress;
+import io.regent.metadata.PlanStatus.Phase;
+import io.regent.metadata.Replicas;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One step of a plan. A move that copies is prepared in one step and begins in the next, so that the brokers know its throttle first.
+ * Used by one thread, for one step.
+ */
+final class PlanStep {
+
+    /** The most moves without a copy that begin in one step. Each raises a leader epoch. */
+    private static final int MAX_WITHOUT_COPY = Elections.PORTION;
+
+    private final DecisionBuilder builder;
+    private final ClusterImage now;
+    private final PlanHead head;
+    private final List<Move> moves;
+    private final PlanReadings readings;
+    private final PlanProgress last;
+    private final Reassigner reassigner;
+    private final MoveSlots slots;
+    private final PlanStatusBuilder report;
+
+    private final BitSet settled;
+    private final SortedSet<Integer> prepared = new TreeSet<>();
+    private final SortedSet<Integer> started = new TreeSet<>();
+
+    /** The moves that are cancelled in this step. They stay throttled until the next. */
+    private final SortedSet<Integer> reverted = new TreeSet<>();
+
+    private int begunWithoutCopy;
+
+    PlanStep(DecisionBuilder builder, ControllerSettings settings, PlanHead head, Event.PlanStepDue due) {
+        this.builder = builder;
+        this.now = builder.image();
+        this.head = head;
+        this.moves = due.moves();
+        this.readings = due.readings();
+        this.last = now.operations().progress().of(head);
+        this.reassigner = new Reassigner(builder, new PartitionStateDecider(builder, settings), now);
+        this.slots = new MoveSlots(now, head, readings);
+        this.report = new PlanStatusBuilder(now, head, readings, last.status());
+        this.settled = last.settled().get(0, moves.size());
+    }
+
+    PlanProgress run() {
+        BitSet pending = new BitSet();
+        pending.set(0, moves.size());
+        pending.andNot(settled);
+        Stream.concat(last.started().stream(), last.prepared().stream())
+                .filter(pending::get)
+                .forEach(index -> {
+                    pending.clear(index);
+                    advance(index);
+                });
+        if (head.command() == Command.RUN) {
+            endangeredFirst(pending).forEach(this::offer);
+        }
+        reassigner.finish();
+        for (int index = settled.nextClearBit(0); index < moves.size(); index = settled.nextClearBit(index + 1)) {
+            report.unsettled(moves.get(index), started.contains(index));
+        }
+        Phase phase = isIdle() && settled.cardinality() == moves.size() && electPreferredLeaders() == 0
+                ? Phase.FINISHED
+                : phaseByCommand();
+        throttle(phase);
+        return new PlanProgress(head.id(), settled, prepared, started, report.status(phase));
+    }
+
+    private boolean isIdle() {
+        return prepared.isEmpty() && started.isEmpty() && reverted.isEmpty();
+    }
+
+    private Phase phaseByCommand() {
+        return switch (head.command()) {
+            case RUN -> Phase.RUNNING;
+            case PAUSE -> Phase.PAUSED;
+            case CANCEL -> isIdle() ? Phase.CANCELLED : Phase.CANCELLING;
+        };
+    }
+
+    /** Takes a move further that was prepared or had begun. */
+    private void advance(int index) {
+        Move move = moves.get(index);
+        MoveState state = MoveState.of(move, now);
+        Assignment assignment = now.assignment(move.partition());
+        boolean isUndone = last.started().contains(index)
+                && assignment.replicas().hasSameIds(move.from())
+                && !assignment.target().equals(move.to());
+        if (isUndone && head.command() != Command.CANCEL) {
+            handle(index, new MoveState.Skipped("another client has cancelled it"));
+        } else if (!(state instanceof MoveState.Ready)) {
+            handle(index, state);
+        } else if (head.command() == Command.RUN) {
+            slots.obstacle(move).ifPresentOrElse(reason -> report.waiting(move, reason), () -> begin(index));
+        }
+    }
+
+    /** Those with the smallest ISR first, of the partitions that lack a replica; then all others in the order of the plan. */
+    private IntStream endangeredFirst(BitSet pending) {
+        List<Integer> endangered = pending.stream()
+                .filter(index -> isrSize(index) < moves.get(index).from().size())
+                .boxed()
+                .sorted(Comparator.comparingInt(this::isrSize))
+                .toList();
+        endangered.forEach(pending::clear);
+        return IntStream.concat(endangered.stream().mapToInt(Integer::intValue), pending.stream());
+    }
+
+    private int isrSize(int index) {
+        return now.state(moves.get(index).partition()).isr().size();
+    }
+
+    /** Prepares a move if the limits allow it. They are checked first, as that is cheaper and decides for most moves of a large plan. */
+    private void offer(int index) {
+        Move move = moves.get(index);
+        boolean copies = !move.from().containsAll(move.to());
+        boolean hasTurn = copies ? slots.hasTurn(move) && slots.mayThrottle(move) : begunWithoutCopy < MAX_WITHOUT_COPY;
+        if (!hasTurn) {
+            report.waiting(move, MoveSlots.WAITS_FOR_TURN);
+            return;
+        }
+        MoveState state = MoveState.of(move, now);
+        if (!(state instanceof MoveState.Ready)) {
+            handle(index, state);
+        } else if (copies) {
+            slots.obstacle(move).ifPresentOrElse(reason -> report.waiting(move, reason), () -> prepare(index));
+        } else {
+            begunWithoutCopy++;
+            begin(index);
+        }
+    }
+
+    private void handle(int index, MoveState state) {
+        Move move = moves.get(index);
+        switch (state) {
+            case MoveState.Done done -> {
+                settled.set(index);
+                report.done(
+                        move, last.started().contains(index) || last.prepared().contains(index));
+            }
+            case MoveState.Skipped(String reason) -> {
+                settled.set(index);
+                report.skipped(move, reason);
+                builder.warnOfPartition("plan " + head.id() + " skips the move of " + move.partition() + " to "
+                        + move.to() + ": " + reason);
+            }
+            case MoveState.Running running when head.command() == Command.CANCEL -> revert(index);
+            case MoveState.Running(Optional<String> obstacle) -> keepRunning(index, obstacle);
+            case MoveState.Blocked(String reason) -> report.waiting(move, reason);
+            case MoveState.Ready ready ->
+                throw new IllegalArgumentException("the caller decides whether a ready move begins");
+        }
+    }
+
+    private void prepare(int index) {
+        prepared.add(index);
+        slots.prepare(moves.get(index));
+        report.waiting(moves.get(index), MoveSlots.WAITS_FOR_TURN);
+    }
+
+    private void begin(int index) {
+        Move move = moves.get(index);
+        Outcome outcome = reassigner.alter(move.partition(), Optional.of(move.to()));
+        if (outcome.isOk()) {
+            keepRunning(index, Optional.empty());
+        } else {
+            report.waiting(move, outcome.message());
+        }
+    }
+
+    private void keepRunning(int index, Optional<String> obstacle) {
+        started.add(index);
+        slots.take(moves.get(index));
+        report.running(moves.get(index), obstacle);
+    }
+
+    /** A move that has arrived, and only waits for its old replicas to stop, stays. */
+    private void revert(int index) {
+        PartitionId partition = moves.get(index).partition();
+        if (!now.assignment(partition).isReassigning()) {
+            keepRunning(index, Optional.empty());
+            return;
+        }
+        Optional<String> obstacle = whyNotRevert(partition)
+                .or(() -> Optional.of(reassigner.alter(partition, Optional.empty()))
+                        .filter(outcome -> !outcome.isOk())
+                        .map(Outcome::message));
+        if (obstacle.isPresent()) {
+            keepRunning(index, obstacle);
+        } else {
+            reverted.add(index);
+        }
+    }
+
+    /** A new replica that is in sync may be what keeps the partition writable. */
+    private Optional<String> whyNotRevert(PartitionId partition) {
+        Assignment assignment = now.assignment(partition);
+        Replicas isr = now.state(partition).isr();
+        int left = isr.without(assignment.adding()).size();
+        int minIsr =
+                Math.min(assignment.origin().size(), MinIsr.highest(assignment.replicas(), partition.topic(), now));
+        return left < isr.size() && left < minIsr
+                ? Optional.of("cancelling it would leave fewer replicas in sync (" + left
+                        + ") than min.insync.replicas (" + minIsr + ")")
+                : Optional.empty();
+    }
+
+    /** Elects one portion, and returns how many. */
+    private int electPreferredLeaders() {
+        int elected = 0;
+        for (Iterator<Move> each = moves.iterator(); each.hasNext() && elected < Elections.PORTION; ) {
+            Move move = each.next();
+            PartitionId partition = move.partition();
+            if (now.state(partition).leader() != move.to().get(0)
+                    && MoveState.of(move, now) instanceof MoveState.Done) {
+                Optional<LeaderElection.Result> result = Elections.preferred(now, partition, now.assignment(partition));
+                result.ifPresent(preferred -> builder.elect(partition, preferred));
+                elected += result.isPresent() ? 1 : 0;
+            }
+        }
+        return elected;
+    }
+
+    /**
+     * Wanted anew in each step, which restores throttles that another tool has cleared. Rates stay on all brokers that the plan still names,
+     * so that their configurations do not change with each move.
+     */
+    private void throttle(Phase phase) {
+        if (head.bytesPerSecond().isPresent() && !isIdle() && !phase.hasEnded()) {
+            List<Move> active = Stream.of(prepared, started, reverted)
+                    .flatMap(Set::stream)
+                    .sorted()
+                    .map(moves::get)
+                    .toList();
+            builder.setThrottles(Throttles.of(
+                    active, report.copyingBrokers(), head.bytesPerSecond().getAsLong()));
+        } else if (now.operations().ownsThrottles()) {
+            builder.setThrottles(Throttles.NONE);
+        }
+    }
+}

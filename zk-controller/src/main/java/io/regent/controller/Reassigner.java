@@ -1,0 +1,162 @@
+package io.regent.controller;
+
+import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.decision.ZnodeChanges;
+import io.regent.controller.event.ErrorCode;
+import io.regent.controller.event.Outcome;
+import io.regent.metadata.Assignment;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.znode.FormerOrdersZnode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Checks and makes the changes of reassignments in one step, each partition once. Used by one thread, for one step. */
+final class Reassigner {
+
+    /** The most bytes of a partition's number and brackets in each of the three parts of a topic's znode. */
+    private static final int PARTITION_BYTES = 3 * 14;
+
+    /** The most bytes of a broker id and its comma. */
+    private static final int ID_BYTES = 11;
+
+    /** Room for about 5,000 partitions in one commit. Further ones are cancelled in the order that Kafka gives them. */
+    private static final int MAX_FORMER_ORDER_BYTES = 450_000;
+
+    private final DecisionBuilder builder;
+    private final PartitionStateDecider decider;
+    private final ClusterImage now;
+    private final Map<String, Integer> znodeBytes = new HashMap<>();
+    private final SortedMap<PartitionId, Replicas> formerOrders;
+
+    Reassigner(DecisionBuilder builder, PartitionStateDecider decider, ClusterImage now) {
+        this.builder = builder;
+        this.decider = decider;
+        this.now = now;
+        this.formerOrders = new TreeMap<>(now.operations().formerOrders());
+    }
+
+    /** @param target empty to cancel the running reassignment */
+    Outcome alter(PartitionId partition, Optional<Replicas> target) {
+        Assignment current = now.assignment(partition);
+        Outcome outcome = target.map(replicas -> checkTarget(now, current, replicas))
+                .orElseGet(() -> checkCancel(partition, current));
+        Replicas former = formerOrder(partition, current);
+        Assignment next = current.reassignTo(target.orElse(former));
+        if (outcome.isOk()) {
+            outcome = checkPartition(now, partition, next);
+        }
+        if (!outcome.isOk() || next.equals(current)) {
+            return outcome;
+        }
+        if (!fits(partition, next)) {
+            return invalid("The znode of topic '" + partition.topic()
+                    + "' would grow too large; reassign fewer of its partitions at once.");
+        }
+        formerOrders.put(partition, former);
+        decider.reassign(partition, next);
+        return outcome;
+    }
+
+    private Replicas formerOrder(PartitionId partition, Assignment current) {
+        Replicas stored = formerOrders.getOrDefault(partition, Replicas.NONE);
+        return current.isReassigning() && stored.hasSameIds(current.origin()) ? stored : current.origin();
+    }
+
+    /** Stores the former orders that a cancellation could need, and drops all others. Called last. */
+    void finish() {
+        SortedMap<PartitionId, Replicas> needed = new TreeMap<>();
+        int bytes = 0;
+        for (Map.Entry<PartitionId, Replicas> former : formerOrders.entrySet()) {
+            Assignment assignment = builder.assignment(former.getKey());
+            if (assignment.isReassigning() && !assignment.origin().equals(former.getValue())) {
+                bytes += FormerOrdersZnode.maxBytes(former.getKey(), former.getValue());
+                if (bytes > MAX_FORMER_ORDER_BYTES) {
+                    break;
+                }
+                needed.put(former.getKey(), former.getValue());
+            }
+        }
+        builder.edit().setOperations(builder.edit().operations().withFormerOrders(needed));
+    }
+
+    /** Whether the topic's znode still fits with what this step adds to it, by a conservative estimate. */
+    private boolean fits(PartitionId partition, Assignment next) {
+        int before = znodeBytes.computeIfAbsent(
+                partition.topic(),
+                name -> ZnodeChanges.topicBytes(now.topic(name).orElseThrow()));
+        int ids =
+                next.replicas().size() + next.adding().size() + next.removing().size();
+        int after = before + PARTITION_BYTES + ids * ID_BYTES;
+        if (after > WriteLimits.MAX_ZNODE_BYTES) {
+            return false;
+        }
+        znodeBytes.put(partition.topic(), after);
+        return true;
+    }
+
+    private static Outcome checkTarget(ClusterImage now, Assignment current, Replicas target) {
+        if (target.isEmpty()) {
+            return invalid("Empty replica list specified in partition reassignment.");
+        }
+        if (target.hasDuplicates()) {
+            return invalid("Duplicate replica ids in partition reassignment replica list: " + target + ".");
+        }
+        if (target.stream().anyMatch(id -> id < 0)) {
+            return invalid("Invalid broker id in replica list: " + target + ".");
+        }
+        Optional<String> drained =
+                ReplicaLists.faultOfDrained(target.without(current.replicas()).toList().stream(), now);
+        if (drained.isPresent()) {
+            return invalid(drained.get());
+        }
+        Replicas dead = current.reassignTo(target).adding().filter(id -> !now.isLive(id));
+        return dead.isEmpty()
+                ? Outcome.OK
+                : invalid("Replica assignment has brokers that are not alive. Replica list: " + target + ", not alive: "
+                        + dead + ".");
+    }
+
+    private static Outcome checkCancel(PartitionId partition, Assignment current) {
+        return current.isReassigning()
+                ? Outcome.OK
+                : Outcome.refused(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, partition + " is not being reassigned.");
+    }
+
+    private static Outcome checkPartition(ClusterImage now, PartitionId partition, Assignment next) {
+        if (now.isBeingDeleted(partition.topic())) {
+            return Outcome.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The topic is being deleted.");
+        }
+        if (!now.assignment(partition).exists()) {
+            return Outcome.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The partition does not exist.");
+        }
+        PartitionState state = now.state(partition);
+        if (state.isUnreadable()
+                && !next.replicas().containsAll(now.assignment(partition).replicas())) {
+            return invalid(
+                    "The state of " + partition
+                            + " cannot be read, so the replicas that this removes may be the only ones in the ISR. Repair its znode first.");
+        }
+        if (state.exists() && state.isr().stream().noneMatch(next.replicas()::contains)) {
+            // As in KRaft: all replicas that have every acknowledged record would be removed.
+            return invalid("None of the replicas " + next.replicas() + " is in the ISR " + state.isr()
+                    + ": acknowledged records would be lost.");
+        }
+        Replicas removed = state.isr().without(next.replicas());
+        Replicas kept = state.isr().without(removed);
+        if (!removed.isEmpty() && now.claims(partition).doubtful().containsAll(kept) && state.exists()) {
+            return invalid("The replicas " + kept + " did not stop cleanly, so the replicas " + removed
+                    + " may have acknowledged records that they lack. Wait until " + partition + " has a leader.");
+        }
+        return Outcome.OK;
+    }
+
+    private static Outcome invalid(String message) {
+        return Outcome.refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
+    }
+}

@@ -1,0 +1,125 @@
+package io.regent.controller.loop;
+
+import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.Reason;
+import io.regent.controller.event.PlanReadings;
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Operations;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PlanStatus;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Turns what happens during a plan over time into {@link PlanReadings}. Used by the loop only, for one plan in one term. */
+final class PlanMonitor {
+
+    /** How long no move begins after an ISR has shrunk: half of the default of {@code replica.lag.time.max.ms}. */
+    static final long HOLD_MS = 15_000;
+
+    /** Brokers enforce a rate over 11 s and copy in bursts, so a shorter window would make the measured rate jump. */
+    static final long RATE_WINDOW_MS = 11_000;
+
+    /** Several moves share one throttle, so each may wait for more than one window. */
+    static final long STALL_MS = 2 * RATE_WINDOW_MS;
+
+    private record Sample(long atMs, long bytes) {}
+
+    private record Shrink(long atMs, PartitionId partition) {}
+
+    private final Map<Integer, BrokerDisks> disks = new HashMap<>();
+    private final Deque<Sample> bytesDone = new ArrayDeque<>();
+
+    /** The smallest gap to its leader that each running move has had, and since when. */
+    private Map<PartitionId, Sample> smallestGaps = new HashMap<>();
+
+    private Optional<Shrink> lastShrink = Optional.empty();
+
+    void reported(int brokerId, BrokerDisks reported) {
+        disks.put(brokerId, reported);
+    }
+
+    void decided(Decision decision, long nowMs) {
+        shrunkByLeader(decision).ifPresent(partition -> lastShrink = Optional.of(new Shrink(nowMs, partition)));
+        Operations operations = decision.image().operations();
+        PlanStatus status =
+                operations.progress().of(operations.head().orElseThrow()).status();
+        boolean hasChanged = !operations
+                .progress()
+                .equals(decision.delta().before().operations().progress());
+        if (hasChanged) {
+            bytesDone.add(new Sample(nowMs, status.transfer().bytesDone()));
+            trackGaps(status, nowMs);
+        }
+    }
+
+    /** Only a leader's own change shows that a follower lags. The controller shrinks ISRs when brokers die or moves end. */
+    private static Optional<PartitionId> shrunkByLeader(Decision decision) {
+        ClusterImage before = decision.delta().before();
+        ClusterImage after = decision.image();
+        List<PartitionId> shrunk = new ArrayList<>();
+        decision.changes().stream()
+                .filter(change -> change.reason() == Reason.ISR_CHANGED)
+                .map(Decision.Change::partition)
+                .filter(partition -> before
+                        .state(partition)
+                        .isr()
+                        .without(after.state(partition).isr())
+                        .stream()
+                        .anyMatch(after.assignment(partition).replicas()::contains))
+                .forEach(shrunk::add);
+        // An old leader's state is in the image before the step, so only its size shows a shrink.
+        decision.followUps().statesToAnnounce().forEach(partition -> {
+            if (!after.state(partition)
+                    .isr()
+                    .containsAll(after.assignment(partition).origin().filter(after::isLive))) {
+                shrunk.add(partition);
+            }
+        });
+        return shrunk.stream().findFirst();
+    }
+
+    private void trackGaps(PlanStatus status, long nowMs) {
+        Map<PartitionId, Sample> next = new HashMap<>();
+        for (PlanStatus.Running move : status.running()) {
+            Sample current = new Sample(nowMs, move.bytesTotal() - move.bytesDone());
+            Sample smallest = smallestGaps.getOrDefault(move.partition(), current);
+            // A gap of 0 at first means that no size was known.
+            boolean gained = current.bytes() < smallest.bytes() || (smallest.bytes() == 0 && current.bytes() > 0);
+            next.put(move.partition(), gained ? current : smallest);
+        }
+        smallestGaps = next;
+    }
+
+    PlanReadings readings(long nowMs) {
+        Set<PartitionId> stalled = smallestGaps.entrySet().stream()
+                .filter(gap -> nowMs - gap.getValue().atMs() >= STALL_MS)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        return new PlanReadings(
+                disks,
+                lastShrink.filter(shrink -> nowMs - shrink.atMs() < HOLD_MS).map(Shrink::partition),
+                stalled,
+                bytesPerSecond(nowMs));
+    }
+
+    private long bytesPerSecond(long nowMs) {
+        while (!bytesDone.isEmpty() && nowMs - bytesDone.peek().atMs() > RATE_WINDOW_MS) {
+            bytesDone.remove();
+        }
+        // Sizes arrive once in a query interval, so a shorter span would show a jump as a rate.
+        if (bytesDone.isEmpty() || nowMs - bytesDone.peek().atMs() < 2 * PlanPacer.QUERY_MS) {
+            return 0;
+        }
+        return Math.max(0, bytesDone.peekLast().bytes() - bytesDone.peek().bytes())
+                * 1_000
+                / (nowMs - bytesDone.peek().atMs());
+    }
+}

@@ -1,0 +1,182 @@
+package io.regent.controller.loop;
+
+import io.regent.controller.Term;
+import io.regent.controller.decision.Decision;
+import io.regent.controller.event.Event;
+import io.regent.controller.port.LoopPorts;
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PlanHead;
+import io.regent.metadata.PlanProgress;
+import io.regent.metadata.PlanStatus;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the core takes the next step of a plan or a handover, and gathers what it needs for that. It does nothing while there is
+ * neither a plan nor a broker in maintenance. Used by the loop only, for one term.
+ */
+final class PlanPacer {
+    private static final Logger LOG = LoggerFactory.getLogger(PlanPacer.class);
+
+    /** From the end of one step to the next: long enough for brokers to read the throttles of the moves that then begin. */
+    static final long STEP_MS = 250;
+
+    /** Between two portions of a handover. */
+    static final long HANDOVER_MS = CommitQueue.PORTION_PAUSE_MS;
+
+    /** Between two queries of the brokers' disks. */
+    static final long QUERY_MS = 1_000;
+
+    private final Term term;
+    private final LoopPorts ports;
+    private final CommitQueue.Delays delays;
+    private final Consumer<Event> events;
+
+    /** After the last durable decision. */
+    private ClusterImage image = ClusterImage.EMPTY;
+
+    /** The plan whose moves were requested last. */
+    private String planId = "";
+
+    private Optional<List<Move>> moves = Optional.empty();
+    private PlanMonitor monitor = new PlanMonitor();
+
+    /** The responses that are awaited or not taken yet, by broker. They complete on other threads, so they are polled. */
+    private final SortedMap<Integer, CompletableFuture<BrokerDisks>> queries = new TreeMap<>();
+
+    private long nextQueryMs;
+    private boolean isStepPending;
+    private boolean isHandoverPending;
+
+    PlanPacer(Term term, LoopPorts ports, CommitQueue.Delays delays, Consumer<Event> events) {
+        this.term = term;
+        this.ports = ports;
+        this.delays = delays;
+        this.events = events;
+    }
+
+    /** The decision on this event is durable. */
+    void durable(Event event, Decision decision) {
+        image = decision.image();
+        isStepPending &= !(event instanceof Event.PlanStepDue || event instanceof Event.ThrottlesLeftOver);
+        if (!image.marks().maintenance().isEmpty()
+                && !isHandoverPending
+                && (decision.beginsTerm() || !decision.delta().isEmpty())) {
+            isHandoverPending = true;
+            delays.after(HANDOVER_MS, () -> {
+                isHandoverPending = false;
+                events.accept(new Event.HandoverDue());
+            });
+        }
+        logPhase(decision);
+        if (image.operations().openPlan().isPresent()) {
+            monitor.decided(decision, ports.timers().nowMs());
+        }
+        proceed();
+    }
+
+    /** @param read empty if they cannot be read */
+    void movesRead(String id, List<Move> read) {
+        if (id.equals(planId)) {
+            moves = Optional.of(read);
+            queryDisks();
+            proceed();
+        }
+    }
+
+    private void proceed() {
+        Optional<PlanHead> head = image.operations().openPlan();
+        String open = head.map(PlanHead::id).orElse("");
+        if (!open.equals(planId)) {
+            planId = open;
+            moves = Optional.empty();
+            monitor = new PlanMonitor();
+            queries.clear();
+            head.ifPresent(this::begin);
+        }
+        if (!isStepPending
+                && (moves.isPresent() || (head.isEmpty() && image.operations().ownsThrottles()))) {
+            isStepPending = true;
+            delays.after(STEP_MS, this::step);
+        }
+    }
+
+    private void begin(PlanHead head) {
+        LOG.info(
+                "[{}] executing plan {}: {} moves, of which {} are done",
+                term,
+                head.id(),
+                head.moveCount(),
+                image.operations().progress().of(head).status().done());
+        ports.store().readMoves(term, head);
+    }
+
+    private void step() {
+        long nowMs = ports.timers().nowMs();
+        takeResponses();
+        if (moves.isPresent() && nowMs - nextQueryMs >= 0) {
+            queryDisks();
+        }
+        events.accept(moves.<Event>map(all -> new Event.PlanStepDue(planId, all, monitor.readings(nowMs)))
+                .orElseGet(Event.ThrottlesLeftOver::new));
+    }
+
+    private void takeResponses() {
+        queries.entrySet().removeIf(query -> {
+            Future.State state = query.getValue().state();
+            if (state == Future.State.SUCCESS) {
+                monitor.reported(query.getKey(), query.getValue().resultNow());
+            }
+            return state != Future.State.RUNNING;
+        });
+    }
+
+    /** Brokers without a move in progress are asked too, for their free space. */
+    private void queryDisks() {
+        nextQueryMs = ports.timers().nowMs() + QUERY_MS;
+        List<Move> all = moves.orElseThrow();
+        PlanProgress progress =
+                image.operations().progress().of(image.operations().openPlan().orElseThrow());
+        List<Move> active = Stream.concat(progress.prepared().stream(), progress.started().stream())
+                .filter(index -> index < all.size())
+                .map(all::get)
+                .toList();
+        for (BrokerRegistration broker : image.brokers().values()) {
+            List<PartitionId> partitions = active.stream()
+                    .filter(move ->
+                            move.from().contains(broker.id()) || move.to().contains(broker.id()))
+                    .map(Move::partition)
+                    .toList();
+            queries.computeIfAbsent(broker.id(), id -> ports.link().disks(broker, Optional.of(partitions)));
+        }
+    }
+
+    private void logPhase(Decision decision) {
+        PlanProgress before = decision.delta().before().operations().progress();
+        PlanProgress after = image.operations().progress();
+        boolean isNew = !before.planId().equals(after.planId());
+        if (after.status().phase()
+                != (isNew ? PlanStatus.Phase.RUNNING : before.status().phase())) {
+            LOG.info(
+                    "[{}] plan {} is {}: {} moves are done, {} skipped",
+                    term,
+                    after.planId(),
+                    after.status().phase().name().toLowerCase(Locale.ROOT),
+                    after.status().done(),
+                    after.status().skipped());
+        }
+    }
+}

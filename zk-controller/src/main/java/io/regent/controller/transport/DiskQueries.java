@@ -1,0 +1,136 @@
+package io.regent.controller.transport;
+
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.Endpoint;
+import io.regent.metadata.PartitionId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
+
+/**
+ * Reads free space and the sizes of logs with DescribeLogDirs, over connections of its own, so that no control request waits for a
+ * broker's disk. A connection stays open while queries keep coming. Any thread; the work is done on one event loop.
+ */
+public final class DiskQueries {
+
+    /** Longer than the interval of a plan's queries, so that they need one login. */
+    private static final long IDLE_MS = 5_000;
+
+    /** Supported from Kafka 1.0 on. */
+    private static final short LOWEST_VERSION = 0;
+
+    private final BrokerTransport.EventLoop loop;
+    private final Map<Endpoint, Link> links = new HashMap<>();
+
+    public DiskQueries(BrokerTransport.EventLoop loop) {
+        this.loop = loop;
+    }
+
+    /** @param partitions empty for all */
+    public CompletableFuture<BrokerDisks> query(int brokerId, Endpoint at, Optional<List<PartitionId>> partitions) {
+        return CompletableFuture.completedFuture(request(partitions))
+                .thenComposeAsync(request -> link(brokerId, at).query(request), loop);
+    }
+
+    private Link link(int brokerId, Endpoint at) {
+        Link link = links.get(at);
+        if (link == null) {
+            link = new Link(at);
+            links.put(at, link);
+            try {
+                link.connection = loop.connect(brokerId, at, link);
+            } catch (RuntimeException e) {
+                // A registration may hold an address that is not valid.
+                link.closed(e.toString());
+            }
+        }
+        return link;
+    }
+
+    private static DescribeLogDirsRequestData request(Optional<List<PartitionId>> partitions) {
+        if (partitions.isEmpty()) {
+            return new DescribeLogDirsRequestData().setTopics(null);
+        }
+        Map<String, DescribableLogDirTopic> topics = new TreeMap<>();
+        for (PartitionId partition : partitions.get()) {
+            topics.computeIfAbsent(partition.topic(), name -> new DescribableLogDirTopic().setTopic(name))
+                    .partitions()
+                    .add(partition.partition());
+        }
+        return new DescribeLogDirsRequestData()
+                .setTopics(new DescribableLogDirTopicCollection(topics.values().iterator()));
+    }
+
+    private static BrokerDisks disks(DescribeLogDirsResponseData response) {
+        Errors.forCode(response.errorCode()).maybeThrow();
+        Map<PartitionId, Long> sizes = new HashMap<>();
+        List<BrokerDisks.Volume> volumes = new ArrayList<>();
+        for (DescribeLogDirsResult directory : response.results()) {
+            if (directory.errorCode() == Errors.NONE.code() && directory.totalBytes() > 0) {
+                volumes.add(new BrokerDisks.Volume(directory.totalBytes(), directory.usableBytes()));
+            }
+            directory
+                    .topics()
+                    .forEach(topic -> topic.partitions().stream()
+                            .filter(log -> !log.isFutureKey())
+                            .forEach(log -> sizes.put(
+                                    new PartitionId(topic.name(), log.partitionIndex()), log.partitionSize())));
+        }
+        return new BrokerDisks(sizes, volumes);
+    }
+
+    private final class Link implements BrokerConnection.Listener {
+        private final Endpoint at;
+        private final CompletableFuture<Void> ready = new CompletableFuture<>();
+        private BrokerConnection connection;
+        private long queries;
+
+        Link(Endpoint at) {
+            this.at = at;
+        }
+
+        CompletableFuture<BrokerDisks> query(DescribeLogDirsRequestData request) {
+            long number = ++queries;
+            return ready.thenComposeAsync(
+                            done -> connection.send(Body.of(
+                                    request,
+                                    connection
+                                            .version(ApiKeys.DESCRIBE_LOG_DIRS, LOWEST_VERSION)
+                                            .orElseThrow())),
+                            loop)
+                    .thenApply(response ->
+                            disks(response.as(DescribeLogDirsResponse.class).data()))
+                    .whenComplete((disks, failure) -> loop.schedule(IDLE_MS, () -> closeIfLast(number)));
+        }
+
+        private void closeIfLast(long number) {
+            if (number == queries && links.remove(at, this)) {
+                connection.close();
+            }
+        }
+
+        @Override
+        public void ready() {
+            ready.complete(null);
+        }
+
+        @Override
+        public void closed(String reason) {
+            links.remove(at, this);
+            ready.completeExceptionally(new IOException(reason));
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.regent.controller.zk.store;
+
+import com.google.common.collect.Sets;
+import io.regent.controller.decision.Throttles;
+import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.zk.client.Calls;
+import io.regent.controller.zk.client.ZkHandle;
+import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.client.ZnodeAcls;
+import io.regent.metadata.Throttle;
+import io.regent.metadata.ZnodeCopy;
+import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.ConfigChangeZnode;
+import io.regent.metadata.znode.ConfigZnode;
+import io.regent.metadata.znode.ThrottlesZnode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Expands a {@link Write.SetThrottles}. Each multi changes some configurations together with their notifications and with the record of the
+ * controller's throttles, so the record is right wherever a term ends. Session's thread only; used once.
+ */
+final class ThrottleWrites {
+    private static final Logger LOG = LoggerFactory.getLogger(ThrottleWrites.class);
+
+    /** With the record, which is in each multi, this stays below ZooKeeper's limit. A larger configuration goes alone. */
+    private static final int MAX_CONFIG_BYTES = 256 * 1024;
+
+    private final Throttles wanted;
+    private final SortedMap<String, SortedMap<String, Throttle>> owned;
+    private final List<List<Op>> multis = new ArrayList<>();
+    private int recordVersion;
+    private byte[] recorded;
+    private List<Op> ops = new ArrayList<>();
+    private int bytes;
+
+    private ThrottleWrites(Throttles wanted, Optional<Znode> record) {
+        this.wanted = wanted;
+        this.owned = record.map(ThrottleWrites::decodeRecord).orElseGet(TreeMap::new);
+        this.recordVersion = record.map(Znode::version).orElse(ZnodeCopy.ABSENT);
+        this.recorded = record.map(Znode::data).orElse(new byte[0]);
+    }
+
+    static CompletableFuture<List<List<Op>>> expand(ZkHandle handle, Throttles wanted, int maxInFlight) {
+        return handle.read(ThrottlesZnode.PATH).thenCompose(record -> {
+            ThrottleWrites writes = new ThrottleWrites(wanted, record);
+            List<String> paths =
+                    List.copyOf(new TreeSet<>(Sets.union(wanted.configs().keySet(), writes.owned.keySet())));
+            // One by one, since configurations can be large.
+            return Calls.pipeline(paths, maxInFlight, handle::read).thenApply(configs -> writes.multis(paths, configs));
+        });
+    }
+
+    private static SortedMap<String, SortedMap<String, Throttle>> decodeRecord(Znode record) {
+        try {
+            return ThrottlesZnode.decode(record.data());
+        } catch (BadZnodeException e) {
+            LOG.warn(
+                    "{}. The controller overwrites it, and treats the existing throttles as those of other tools.",
+                    e.getMessage());
+            return new TreeMap<>();
+        }
+    }
+
+    private List<List<Op>> multis(List<String> paths, List<Optional<Znode>> configs) {
+        for (int i = 0; i < paths.size(); i++) {
+            try {
+                change(paths.get(i), configs.get(i));
+            } catch (BadZnodeException e) {
+                // Brokers cannot read it either, and the topic cache or the watch on brokers has reported it.
+                owned.remove(paths.get(i));
+            }
+        }
+        closeMulti();
+        return multis.isEmpty() ? List.of(List.of()) : multis;
+    }
+
+    private void change(String path, Optional<Znode> znode) throws BadZnodeException {
+        SortedMap<String, String> before =
+                ConfigZnode.decode(path, znode.map(Znode::data).orElse(new byte[0]));
+        SortedMap<String, String> after = new TreeMap<>(before);
+        SortedMap<String, Throttle> ownedBefore = owned.getOrDefault(path, new TreeMap<>());
+        SortedMap<String, Throttle> ownedAfter = new TreeMap<>();
+        Map<String, String> values = wanted.configs().getOrDefault(path, Map.of());
+        for (String key : Sets.union(values.keySet(), ownedBefore.keySet())) {
+            Throttle.Change change = Throttle.change(
+                    key,
+                    Optional.ofNullable(before.get(key)),
+                    Optional.ofNullable(ownedBefore.get(key)),
+                    Optional.ofNullable(values.get(key)));
+            change.configured().ifPresentOrElse(value -> after.put(key, value), () -> after.remove(key));
+            change.owned().ifPresent(throttle -> ownedAfter.put(key, throttle));
+        }
+        if (!after.equals(before)) {
+            byte[] data = ConfigZnode.encode(after);
+            if (data.length > WriteLimits.MAX_ZNODE_BYTES) {
+                // A write that ZooKeeper rejects would end each term.
+                return;
+            }
+            write(path, znode, data);
+        }
+        if (ownedAfter.isEmpty()) {
+            owned.remove(path);
+        } else {
+            owned.put(path, ownedAfter);
+        }
+    }
+
+    private void write(String path, Optional<Znode> znode, byte[] data) {
+        if (!ops.isEmpty() && (bytes + data.length > MAX_CONFIG_BYTES || ops.size() >= WriteLimits.MAX_COMMIT_WRITES)) {
+            closeMulti();
+        }
+        bytes += data.length;
+        ops.add(
+                znode.isPresent()
+                        ? Op.setData(path, data, znode.get().version())
+                        : ZnodeAcls.create(path, data, CreateMode.PERSISTENT));
+        String entity = path.substring(ConfigZnode.ROOT.length() + 1);
+        ops.add(ZnodeAcls.create(
+                ConfigChangeZnode.SEQUENCE_PATH, ConfigChangeZnode.encode(entity), CreateMode.PERSISTENT_SEQUENTIAL));
+    }
+
+    /** Each multi expects the record's version after the one before, so it fails if that one has. */
+    private void closeMulti() {
+        byte[] record = owned.isEmpty() ? new byte[0] : ThrottlesZnode.encode(owned);
+        boolean exists = recordVersion != ZnodeCopy.ABSENT;
+        if (ops.isEmpty() && Arrays.equals(record, recorded) && exists == !owned.isEmpty()) {
+            return;
+        }
+        if (!owned.isEmpty()) {
+            ops.add(
+                    exists
+                            ? Op.setData(ThrottlesZnode.PATH, record, recordVersion)
+                            : ZnodeAcls.create(ThrottlesZnode.PATH, record, CreateMode.PERSISTENT));
+            recordVersion++;
+        } else if (exists) {
+            ops.add(Op.delete(ThrottlesZnode.PATH, recordVersion));
+            recordVersion = ZnodeCopy.ABSENT;
+        }
+        recorded = record;
+        multis.add(ops);
+        ops = new ArrayList<>();
+        bytes = 0;
+    }
+}

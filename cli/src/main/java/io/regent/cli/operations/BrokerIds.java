@@ -25,7 +25,7 @@ public final class BrokerIds {
             description = "Broker ids, as 1,2 or 1 2.")
     private List<Integer> ids;
 
-    static final class Converter implements ITypeConverter<Integer> {
+    public static final class Converter implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
             Integer id = Ints.tryParse(text);

@@ -10,6 +10,8 @@ import picocli.CommandLine.Spec;
         name = "replicas",
         description = "Balance, drain and re-replicate: plan the moves of replicas, and have the controller make them.",
         subcommands = {
+            PlanCommand.class,
+            ApplyCommand.class,
             StatusCommand.class,
             PauseCommand.class,
             ResumeCommand.class,

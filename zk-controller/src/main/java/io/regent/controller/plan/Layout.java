@@ -94,7 +94,7 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
     }
 
     /** New logs go to all directories alike, so the fullest one limits each. Directories of equal size and use share a volume. */
-    private static OptionalLong roomBytes(BrokerDisks disks) {
+    public static OptionalLong roomBytes(BrokerDisks disks) {
         long volumes = disks.volumes().stream().distinct().count();
         return disks.roomBytes().stream().map(room -> room * volumes).findFirst();
     }

@@ -1,0 +1,99 @@
+package io.regent.cli.replicas;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+import io.regent.cli.common.Units;
+import io.regent.cli.operations.Output;
+import io.regent.cli.operations.PlanReport;
+import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.Move;
+import io.regent.metadata.Plan;
+import io.regent.metadata.PlanHead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * What {@code regent replicas apply} has stored, as text and as JSON. Pure.
+ *
+ * @param plan empty if no move was left
+ * @param drained the brokers that the file marks
+ * @param before the state in which the plan was stored
+ */
+record ApplyReport(Approval approval, Optional<Plan> plan, SortedSet<Integer> drained, OperationZnodes.Stored before) {
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        list(lines, "Skipped", approval.skipped());
+        if (approval.inPlace() > 0) {
+            lines.add("In place already: " + Units.count(approval.inPlace(), "partition"));
+        }
+        if (!before.marks().drained().containsAll(drained)) {
+            lines.add("Marked " + Output.brokers(drained)
+                    + " as drained: no new replicas until \"regent replicas release "
+                    + Joiner.on(',').join(drained) + "\".");
+        }
+        if (plan.isEmpty()) {
+            lines.add(
+                    approval.skipped().isEmpty()
+                            ? "There is nothing to do."
+                            : "There is nothing to do that this file allows; plan again.");
+            return lines;
+        }
+        PlanHead head = plan.get().head();
+        lines.add("Stored plan " + head.id() + ": " + Units.count(head.moveCount(), "move")
+                + (bytes() > 0 ? ", " + Units.bytes(bytes()) + " to copy" : "") + ", " + PlanReport.limit(head) + ".");
+        list(lines, "Must wait", approval.waiting());
+        blocked().ifPresent(lines::add);
+        return lines;
+    }
+
+    private static void list(List<String> lines, String heading, List<Approval.Obstacle> obstacles) {
+        if (!obstacles.isEmpty()) {
+            lines.add(heading + ": " + Units.count(obstacles.size(), "partition"));
+            lines.addAll(Output.listed(obstacles, obstacles.size(), each -> each.partition() + ": " + each.reason()));
+        }
+    }
+
+    private Optional<String> blocked() {
+        return plan.flatMap(stored -> switch (before.controllerKind()) {
+                    case REGENT -> Optional.<String>empty();
+                    case NONE -> Optional.of("the cluster has no controller");
+                    case KAFKA ->
+                        Optional.of("the controller, broker "
+                                + before.controllerId().orElseThrow() + ", is Apache Kafka's");
+                })
+                .map(reason -> "The plan waits for a Regent controller: " + reason + ".");
+    }
+
+    private long bytes() {
+        return plan.stream()
+                .flatMap(each -> each.moves().stream())
+                .mapToLong(Move::bytesToCopy)
+                .sum();
+    }
+
+    /** For {@link Output#result}. */
+    Map<String, Object> document(Optional<PlanReport> end) {
+        return ImmutableMap.<String, Object>builder()
+                .put("id", plan.map(each -> each.head().id()))
+                .put("moves", approval.moves().size())
+                .put("bytes", bytes())
+                .put("inPlace", approval.inPlace())
+                .put("skipped", Lists.transform(approval.skipped(), ApplyReport::document))
+                .put("waiting", Lists.transform(approval.waiting(), ApplyReport::document))
+                .put("drain", drained)
+                .put("controller", PlanReport.controller(before))
+                .put("blocked", blocked())
+                .put("status", end.map(PlanReport::document))
+                .buildOrThrow();
+    }
+
+    private static Map<String, Object> document(Approval.Obstacle obstacle) {
+        return Output.about(obstacle.partition())
+                .put("reason", obstacle.reason())
+                .buildOrThrow();
+    }
+}

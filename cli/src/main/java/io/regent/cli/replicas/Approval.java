@@ -1,0 +1,98 @@
+package io.regent.cli.replicas;
+
+import io.regent.cli.operations.BrokerIds;
+import io.regent.cli.operations.Output;
+import io.regent.controller.MoveState;
+import io.regent.metadata.Assignment;
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicId;
+import io.regent.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * What is left to do of a file in a cluster as it is. Pure.
+ *
+ * @param moves those to store, sorted
+ * @param inPlace how many entries have their replicas already
+ * @param waiting those of the moves that cannot begin yet
+ */
+record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obstacle> waiting) {
+    record Obstacle(PartitionId partition, String reason) {}
+
+    /** @throws CommandFailure with the place, if the file names an unknown broker or contradicts itself */
+    static Approval of(Reassignment file, ClusterImage image) {
+        Set<Integer> known = BrokerIds.known(image);
+        file.drain().forEach((id, place) -> requireKnown(id, known, place));
+        List<Move> moves = new ArrayList<>();
+        List<Obstacle> skipped = new ArrayList<>();
+        List<Obstacle> waiting = new ArrayList<>();
+        for (Reassignment.Entry entry : file.entries()) {
+            entry.replicas().stream().forEach(id -> requireKnown(id, known, entry.place()));
+            Assignment present = image.assignment(entry.partition());
+            Move move = move(entry, present, image);
+            MoveState state = MoveState.of(move, image);
+            if (state instanceof MoveState.Skipped skip) {
+                skipped.add(new Obstacle(move.partition(), skip.reason()));
+            } else if (present.isReassigning() || !present.replicas().equals(move.to())) {
+                requireNoCopyToDrained(move, file.drain().keySet(), entry.place());
+                moves.add(move);
+                if (state instanceof MoveState.Blocked blocked) {
+                    waiting.add(new Obstacle(move.partition(), blocked.reason()));
+                }
+            }
+        }
+        return new Approval(moves, file.entries().size() - moves.size() - skipped.size(), skipped, waiting);
+    }
+
+    /** What a file of Kafka's does not say is taken from the cluster. */
+    private static Move move(Reassignment.Entry entry, Assignment present, ClusterImage image) {
+        TopicId id = entry.topicId().isPresent()
+                ? entry.topicId()
+                : image.topic(entry.partition().topic()).map(TopicImage::id).orElse(TopicId.NONE);
+        return new Move(
+                entry.partition(),
+                id,
+                entry.from().isEmpty() ? present.origin() : entry.from(),
+                entry.replicas(),
+                entry.bytes());
+    }
+
+    private static void requireKnown(int id, Set<Integer> known, Place place) {
+        if (!known.contains(id)) {
+            throw place.failure(
+                    "the cluster has no broker " + id + ", only " + Output.brokers(known) + "; nothing was stored");
+        }
+    }
+
+    /** Such a move would wait for ever. */
+    private static void requireNoCopyToDrained(Move move, Set<Integer> drain, Place place) {
+        Replicas drained = move.added().filter(drain::contains);
+        if (!drained.isEmpty()) {
+            throw place.failure(move.partition() + " is copied to broker " + drained.get(0)
+                    + ", which the same file drains; nothing was stored");
+        }
+    }
+
+    /** Each move with the size of its largest replica, where a broker reports one. */
+    List<Move> movesWithSizes(Map<Integer, BrokerDisks> disks) {
+        return moves.stream()
+                .map(move -> {
+                    long bytes = move.from().toList().stream()
+                            .filter(disks::containsKey)
+                            .map(id -> disks.get(id).logBytes().get(move.partition()))
+                            .filter(Objects::nonNull)
+                            .max(Long::compare)
+                            .orElse(move.bytes());
+                    return new Move(move.partition(), move.topicId(), move.from(), move.to(), bytes);
+                })
+                .toList();
+    }
+}

@@ -1,0 +1,15 @@
+package io.regent.cli.replicas;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Terminal;
+
+/** A position in an input, for messages. Lines and columns count from 1. */
+record Place(String file, int line, int column) {
+    CommandFailure failure(String reason) {
+        return new CommandFailure(Terminal.printable(file + ", " + position() + ": " + reason));
+    }
+
+    String position() {
+        return "line " + line + ", column " + column;
+    }
+}

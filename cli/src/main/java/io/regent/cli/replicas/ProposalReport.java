@@ -1,0 +1,174 @@
+package io.regent.cli.replicas;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.regent.cli.common.Terminal;
+import io.regent.cli.common.TextTable;
+import io.regent.cli.common.Units;
+import io.regent.cli.operations.Output;
+import io.regent.controller.plan.Layout;
+import io.regent.controller.plan.Proposal;
+import io.regent.metadata.PartitionId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * A plan that has just been made, as text and as JSON. Pure.
+ *
+ * @param saved empty for a dry run
+ */
+record ProposalReport(PlanSource.Loaded source, Proposal proposal, long bytesPerSecond, Optional<Saved> saved) {
+    /** Enough to recognize the topics; the JSON has all. */
+    private static final int MAX_EXAMPLES = 5;
+
+    /** @param command the one that applies the file */
+    record Saved(Path file, String command) {}
+
+    boolean meetsGoal() {
+        return proposal.problems().stream().noneMatch(Proposal.Problem::leavesGoalUnmet);
+    }
+
+    List<String> lines() {
+        List<String> lines = new ArrayList<>(table().lines());
+        lines.add("");
+        lines.add("Moves:   " + Units.number(proposal.moves().size()) + " of "
+                + Units.count(source.layout().partitions().size(), "partition"));
+        lines.add("Copies:  " + Units.number(proposal.copies()) + " (lower bound "
+                + Units.number(proposal.copiesBound()) + ")");
+        if (hasSizes()) {
+            lines.add("Bytes:   " + Units.bytes(proposal.bytes()) + " (lower bound "
+                    + Units.bytes(proposal.bytesBound()) + ")");
+            lines.add("Time:    at least " + Units.duration(Duration.ofSeconds(proposal.seconds(bytesPerSecond)))
+                    + " at " + Units.rate(bytesPerSecond) + " for each broker");
+        } else {
+            lines.add("Bytes and time are not known without sizes (see --sizes).");
+        }
+        if (!source.drain().isEmpty()) {
+            lines.add("Drains:  " + Output.brokers(source.drain()));
+        }
+        source.warnings().forEach(warning -> lines.add("Warning: " + warning));
+        for (Proposal.Problem problem : proposal.problems()) {
+            lines.add((problem.leavesGoalUnmet() ? "Not met: " : "Note:    ") + problem.message());
+            if (!problem.partitions().isEmpty()) {
+                lines.add("         " + examples(problem.partitions()));
+            }
+        }
+        lines.add("");
+        lines.addAll(conclusion());
+        return lines;
+    }
+
+    private TextTable table() {
+        TextTable table = new TextTable("BROKER", "RACK", "STATE", "REPLICAS", "LEADERS", "BYTES");
+        proposal.brokers()
+                .forEach((id, change) -> table.row(
+                        id.toString(),
+                        Terminal.printable(broker(id).rack().orElse("-")),
+                        broker(id).state().name().toLowerCase(Locale.ROOT),
+                        change(change, load -> Units.number(load.replicas())),
+                        change(change, load -> Units.number(load.leaders())),
+                        hasSizes() ? change(change, load -> Units.bytes(load.bytes())) : "-"));
+        return table;
+    }
+
+    private static String change(Proposal.BrokerChange change, Function<Proposal.Load, String> figure) {
+        return figure.apply(change.before()) + " -> " + figure.apply(change.after());
+    }
+
+    private static String examples(List<PartitionId> partitions) {
+        int more = partitions.size() - MAX_EXAMPLES;
+        return Joiner.on(", ").join(Iterables.limit(partitions, MAX_EXAMPLES))
+                + (more > 0 ? " and " + Units.number(more) + " more" : "");
+    }
+
+    private List<String> conclusion() {
+        if (isEmpty()) {
+            return List.of((meetsGoal() ? "There is nothing to move." : "Nothing can be moved.")
+                    + saved.map(each -> " Wrote an empty plan to " + each.file() + ".")
+                            .orElse(""));
+        }
+        return saved.map(each -> List.of("Wrote the plan to " + each.file() + ". To run it:", "  " + each.command()))
+                .orElse(List.of("This was a dry run. Add --out plan.json to write the plan."));
+    }
+
+    /** A plan without moves may still mark brokers. */
+    private boolean isEmpty() {
+        return proposal.moves().isEmpty() && (source.drain().isEmpty() || !meetsGoal());
+    }
+
+    /** For {@link Output#result}. */
+    Map<String, Object> document() {
+        return ImmutableMap.<String, Object>builder()
+                .put("file", saved.map(Saved::file))
+                .put("goalMet", meetsGoal())
+                .put("partitions", source.layout().partitions().size())
+                .put("moves", proposal.moves().size())
+                .put("copies", proposal.copies())
+                .put("copiesLowerBound", proposal.copiesBound())
+                .put("bytes", ifSized(proposal.bytes()))
+                .put("bytesLowerBound", ifSized(proposal.bytesBound()))
+                .put("bytesPerSecond", bytesPerSecond)
+                .put("seconds", ifSized(proposal.seconds(bytesPerSecond)))
+                .put("drain", source.drain())
+                .put(
+                        "brokers",
+                        proposal.brokers().keySet().stream().map(this::document).toList())
+                .put("problems", Lists.transform(proposal.problems(), ProposalReport::document))
+                .put("warnings", source.warnings())
+                .buildOrThrow();
+    }
+
+    private Map<String, Object> document(int id) {
+        Proposal.BrokerChange change = proposal.brokers().get(id);
+        return ImmutableMap.of(
+                "id",
+                id,
+                "rack",
+                broker(id).rack(),
+                "state",
+                broker(id).state(),
+                "before",
+                document(change.before()),
+                "after",
+                document(change.after()),
+                "bytesReceived",
+                ifSized(change.bytesReceived()),
+                "bytesSent",
+                ifSized(change.bytesSent()));
+    }
+
+    private Map<String, Object> document(Proposal.Load load) {
+        return ImmutableMap.of("replicas", load.replicas(), "leaders", load.leaders(), "bytes", ifSized(load.bytes()));
+    }
+
+    private static Map<String, Object> document(Proposal.Problem problem) {
+        return ImmutableMap.of(
+                "message",
+                problem.message(),
+                "leavesGoalUnmet",
+                problem.leavesGoalUnmet(),
+                "partitions",
+                Lists.transform(problem.partitions(), each -> Output.about(each).buildOrThrow()));
+    }
+
+    private Layout.Broker broker(int id) {
+        return source.layout().brokers().get(id);
+    }
+
+    private boolean hasSizes() {
+        return source.layout().hasSizes();
+    }
+
+    private OptionalLong ifSized(long figure) {
+        return hasSizes() ? OptionalLong.of(figure) : OptionalLong.empty();
+    }
+}

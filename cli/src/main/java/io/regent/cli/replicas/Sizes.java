@@ -1,0 +1,36 @@
+package io.regent.cli.replicas;
+
+import io.regent.controller.plan.Layout;
+import io.regent.metadata.PartitionId;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What {@code kafka-log-dirs.sh --describe} has printed. Immutable.
+ *
+ * @param logBytes the largest replica of each partition
+ * @param roomBytes by broker, where the file has the space of its volumes
+ * @param failedDirectories each as its path and broker
+ */
+record Sizes(Map<PartitionId, Long> logBytes, Map<Integer, Long> roomBytes, List<String> failedDirectories) {
+    /** The same layout with these sizes. */
+    Layout addTo(Layout layout) {
+        SortedMap<Integer, Layout.Broker> brokers = new TreeMap<>(layout.brokers());
+        roomBytes.forEach((id, room) -> brokers.computeIfPresent(
+                id, (same, broker) -> new Layout.Broker(broker.rack(), broker.state(), OptionalLong.of(room))));
+        List<Layout.Partition> partitions = layout.partitions().stream()
+                .map(each -> new Layout.Partition(
+                        each.id(),
+                        each.topicId(),
+                        each.replicas(),
+                        each.isr(),
+                        each.minIsr(),
+                        logBytes.getOrDefault(each.id(), 0L),
+                        each.pinned()))
+                .toList();
+        return new Layout(brokers, partitions, true);
+    }
+}

@@ -1,0 +1,66 @@
+package io.regent.cli.common;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.TypeConversionException;
+
+class UnitsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "50MB,50000000",
+        "50 mb/s,50000000",
+        "1.5GiB,1610612736",
+        "500k,500000",
+        "4096,4096",
+        "12B/s,12",
+        "2Mi,2097152"
+    })
+    void ratesAreDecimalUnlessTheUnitIsBinary(String text, long bytes) {
+        assertThat(Units.parseRate(text)).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "0", "-5MB", "1,5GB", "1.000", "50Mbit", "50Mbps", "MB", "1e6", "99999999PB", "none"})
+    void anAmbiguousOrImpossibleRateIsRefused(String text) {
+        assertThatThrownBy(() -> Units.parseRate(text))
+                .isInstanceOf(TypeConversionException.class)
+                .hasMessageContaining("'" + text + "'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,0", "500ms,500", "30s,30000", "5m,300000", "5 min,300000", "1h30m,5400000", "1.5d,129600000"})
+    void durationsAddTheirParts(String text, long ms) {
+        assertThat(Units.parseDuration(text)).isEqualTo(Duration.ofMillis(ms));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "30", "-1s", "5m3", "soon", "999999999d"})
+    void aDurationWithoutUnitOrBoundIsRefused(String text) {
+        assertThatThrownBy(() -> Units.parseDuration(text)).isInstanceOf(TypeConversionException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0,0 B",
+        "999,999 B",
+        "1000,1 kB",
+        "999999,1 MB",
+        "50000000,50 MB",
+        "1536000000,1.54 GB",
+        "9223372036854775807,9.22 EB"
+    })
+    void bytesAreShownWithThreeDigits(long bytes, String text) {
+        assertThat(Units.bytes(bytes)).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,0 s", "250,250 ms", "59000,59 s", "200000,3 min 20 s", "3600000,1 h", "187260000,2 d 4 h"})
+    void durationsAreShownInTheirTwoLargestUnits(long ms, String text) {
+        assertThat(Units.duration(Duration.ofMillis(ms))).isEqualTo(text);
+    }
+}

@@ -15,6 +15,8 @@ import io.regent.broker.cluster.InitialState;
 import io.regent.broker.cluster.LocalControllerNode;
 import io.regent.broker.cluster.LogDirFailureHandler;
 import io.regent.broker.cluster.NodeRegistration;
+import io.regent.broker.cluster.OperationsMetrics;
+import io.regent.broker.cluster.OperationsMirror;
 import io.regent.broker.cluster.RemoteCluster;
 import io.regent.broker.cluster.RunningReassignments;
 import io.regent.broker.cluster.SharedStores;
@@ -68,6 +70,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -181,10 +184,11 @@ final class BrokerAssembly {
                 ? channel
                 : openChannel("shutdown-to-controller", self, self.outgoing(), controller);
 
+        OperationsMirror operations = followOperations(self, storage);
         // The admin endpoint already serves while the logs are recovered, before there are coordinators.
         CompletableFuture<Coordinators> coordinating = new CompletableFuture<>();
         new AdminListener(config, parts, storage.scheduler())
-                .serve(() -> insight(self, controller, channel, sensors, coordinating));
+                .serve(() -> insight(self, controller, channel, sensors, coordinating, operations));
         ReplicaManager replicas = startReplicas(self, controller, storage, configuration, sensors);
         RemoteCluster remote = remoteCluster(self, channel, configuration);
         Coordinators coordinators = startCoordinators(self, initial, replicas, remote, sensors);
@@ -382,12 +386,21 @@ final class BrokerAssembly {
         return channel;
     }
 
+    private OperationsMirror followOperations(Member self, Storage storage) {
+        OperationsMirror mirror = new OperationsMirror(self.cluster());
+        Future<?> reads = storage.scheduler().schedule("operations", mirror::refresh, 0, OperationsMirror.REFRESH_MS);
+        parts.push("reads of operations", () -> reads.cancel(false));
+        parts.push("metrics of operations", new OperationsMetrics(mirror));
+        return mirror;
+    }
+
     private BrokerInsight insight(
             Member self,
             LocalControllerNode controller,
             ControllerChannel channel,
             Metrics sensors,
-            CompletableFuture<Coordinators> coordinating) {
+            CompletableFuture<Coordinators> coordinating,
+            OperationsMirror operations) {
         RunningReassignments reassignments =
                 new RunningReassignments(self.id(), config, self.outgoing(), channel, metadata);
         parts.push("client for reassignments", reassignments);
@@ -403,7 +416,8 @@ final class BrokerAssembly {
                 reassignments::read,
                 () -> coordinating.isDone()
                         ? coordinating.join().transactions().requests().open()
-                        : CompletableFuture.completedFuture(List.of()));
+                        : CompletableFuture.completedFuture(List.of()),
+                operations::read);
     }
 
     private ReplicaManager startReplicas(

@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import io.regent.broker.cluster.OperationsState;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.network.ListenerName;
  * @param sensors quotas, groups and connections; the other metrics are in Kafka's Yammer registry
  * @param reassignments requests the reassignments in progress
  * @param transactions requests the open transactions that this broker coordinates
+ * @param operations requests marks, the plan and healing; the future completes within a moment, and is empty if they are not known yet
  */
 public record BrokerInsight(
         int brokerId,
@@ -36,7 +38,8 @@ public record BrokerInsight(
         ControllerInsight controller,
         Metrics sensors,
         Supplier<CompletableFuture<List<Reassignment>>> reassignments,
-        Supplier<CompletableFuture<List<OpenTransaction>>> transactions) {
+        Supplier<CompletableFuture<List<OpenTransaction>>> transactions,
+        Supplier<CompletableFuture<Optional<OperationsState>>> operations) {
 
     /** What this node knows of the controller. */
     public interface ControllerInsight {

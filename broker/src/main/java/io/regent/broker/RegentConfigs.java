@@ -3,6 +3,7 @@ package io.regent.broker;
 import com.google.common.net.HostAndPort;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.metadata.PlanHead;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +102,26 @@ public final class RegentConfigs {
             "The users of the admin endpoint, as name:password, separated by commas. If there are any, all paths"
                     + " except /healthz and /readyz need HTTP basic authentication.";
 
+    public static final String HEALING_ENABLE_CONFIG = "regent.healing.enable";
+    private static final String HEALING_ENABLE_DOC =
+            "Whether this node, as the active controller, creates the replicas of a dead broker on other brokers. If not, it only reports what it would do.";
+
+    public static final String HEALING_DELAY_MS_CONFIG = "regent.healing.delay.ms";
+    private static final long DEFAULT_HEALING_DELAY_MS = 30 * 60_000;
+    private static final String HEALING_DELAY_MS_DOC =
+            "How long a broker must be dead before it is healed, in milliseconds. It should be longer than a restart of a broker's host.";
+
+    public static final String HEALING_MAX_DEAD_BROKERS_CONFIG = "regent.healing.max.dead.brokers";
+    /** With three dead brokers, the usual replication factor leaves partitions without a replica to copy from. */
+    private static final int DEFAULT_HEALING_MAX_DEAD_BROKERS = 2;
+
+    private static final String HEALING_MAX_DEAD_BROKERS_DOC =
+            "No healing begins while more brokers than this are dead, or while half or more of the brokers that have replicas are dead.";
+
+    public static final String HEALING_BYTES_PER_SECOND_CONFIG = "regent.healing.bytes.per.second";
+    private static final String HEALING_BYTES_PER_SECOND_DOC =
+            "The most that each broker sends, and receives, for a healing plan, in bytes per second.";
+
     private RegentConfigs() {}
 
     /** Adds Regent's keys to {@code base}, with defaults, validators and documentation. */
@@ -188,7 +209,34 @@ public final class RegentConfigs {
                         ConfigDef.LambdaValidator.with(
                                 (name, value) -> adminUsers((Password) value), () -> "name:password, ..."),
                         ConfigDef.Importance.MEDIUM,
-                        ADMIN_USERS_DOC);
+                        ADMIN_USERS_DOC)
+                .define(
+                        HEALING_ENABLE_CONFIG,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        HEALING_ENABLE_DOC)
+                .define(
+                        HEALING_DELAY_MS_CONFIG,
+                        ConfigDef.Type.LONG,
+                        DEFAULT_HEALING_DELAY_MS,
+                        ConfigDef.Range.atLeast(0),
+                        ConfigDef.Importance.MEDIUM,
+                        HEALING_DELAY_MS_DOC)
+                .define(
+                        HEALING_MAX_DEAD_BROKERS_CONFIG,
+                        ConfigDef.Type.INT,
+                        DEFAULT_HEALING_MAX_DEAD_BROKERS,
+                        ConfigDef.Range.atLeast(1),
+                        ConfigDef.Importance.LOW,
+                        HEALING_MAX_DEAD_BROKERS_DOC)
+                .define(
+                        HEALING_BYTES_PER_SECOND_CONFIG,
+                        ConfigDef.Type.LONG,
+                        PlanHead.DEFAULT_BYTES_PER_SECOND,
+                        ConfigDef.Range.atLeast(1),
+                        ConfigDef.Importance.LOW,
+                        HEALING_BYTES_PER_SECOND_DOC);
     }
 
     /**

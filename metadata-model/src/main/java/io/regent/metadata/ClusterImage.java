@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.pcollections.HashTreePMap;
@@ -191,6 +192,11 @@ public final class ClusterImage {
     /** Whether this broker has any replica, or must still stop one. */
     public boolean hostsAny(int brokerId) {
         return topicsByBroker.containsKey(brokerId);
+    }
+
+    /** The brokers for which {@link #hostsAny} holds. */
+    public SortedSet<Integer> hosts() {
+        return new TreeSet<>(topicsByBroker.keySet());
     }
 
     /** Whether every broker that has a replica is live. */

@@ -36,10 +36,16 @@ final class Pages implements HttpHandler {
 
     /** The files of the live page, by path. */
     private static final Map<String, String> FILES = Map.of(
-            "/", "live.html",
-            "/live.js", "live.js",
-            "/lanes.js", "lanes.js",
-            "/style.css", "style.css");
+            "/",
+            "live.html",
+            "/live.js",
+            "live.js",
+            "/lanes.js",
+            "lanes.js",
+            "/operations.js",
+            "operations.js",
+            "/style.css",
+            "style.css");
 
     private static final Map<String, String> FILE_TYPES = Map.of(
             "html",

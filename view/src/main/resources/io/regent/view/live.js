@@ -67,13 +67,15 @@ async function showHistory(topic, partition) {
   byId('story').showModal();
 }
 
-function showVerdict({ controller, partitions, brokers }) {
+function showVerdict(cluster) {
+  const { controller, partitions, brokers } = cluster;
+  const operations = operationsHeadline(cluster).map(sentence => ' ' + sentence);
   const down = brokers.filter(broker => !broker.live);
   const rules = controller === null ? 'No controller is known.' : `Broker ${controller.id} is the controller.`;
   const trouble = partitions.leaderless > 0 ? `${count(partitions.leaderless, 'partition')} without a leader.`
     : partitions.underReplicated > 0 ? `${count(partitions.underReplicated, 'partition')} under-replicated.` : '';
-  show('verdict', [rules, trouble, partitions.total], () => [rules + ' ', trouble ? make('b', {}, trouble)
-    : partitions.total === 0 ? 'There are no partitions yet.' : 'All partitions are healthy.']);
+  show('verdict', [rules, trouble, partitions.total, operations], () => [rules + ' ', trouble ? make('b', {}, trouble)
+    : partitions.total === 0 ? 'There are no partitions yet.' : 'All partitions are healthy.', ...operations]);
   const facts = [`${brokers.length - down.length} of ${count(brokers.length, 'broker')} live`, count(partitions.total, 'partition')];
   if (controller?.since !== undefined) facts.push(`controller epoch ${controller.epoch}, since ${new Date(controller.since).toLocaleString('en-GB')}`);
   show('facts', facts, () => facts.map(fact => make('span', {}, fact)));
@@ -91,6 +93,8 @@ function showBrokers({ brokers, controller }) {
       make('strong', {}, `Broker ${broker.id}`),
       rules ? make('span', { class: 'badge is-controller' }, 'controller') : '',
       broker.live ? '' : make('span', { class: 'badge' }, 'down'),
+      broker.maintenance ? make('span', { class: 'badge is-troubled' }, 'maintenance') : '',
+      broker.drained ? make('span', { class: 'badge is-troubled' }, 'drained') : '',
       make('div', { class: 'soft' }, broker.address ?? 'address unknown'),
       make('div', {}, `leads ${broker.leads.toLocaleString('en')}, stores ${broker.stores.toLocaleString('en')}`));
   }));
@@ -193,13 +197,12 @@ function showFailover(cluster) {
   }
 }
 
-function showReassignments({ reassignments }) {
+function showReassignments(cluster) {
+  const reassignments = notPlanned(cluster);
   byId('moving').hidden = reassignments.length === 0;
   show('reassignments', reassignments, all => all.map(each => {
     const whole = each.bytesDone + each.bytesToDo;
-    const text = `${each.bytesDone.toLocaleString('en')} of ${whole.toLocaleString('en')} bytes`;
-    return row(historyLink(each.topic, each.partition), list(each.adding),
-      make('div', {}, make('progress', { max: whole || 1, value: each.bytesDone, 'aria-label': text }), text));
+    return row(historyLink(each.topic, each.partition), list(each.adding), bar(each.bytesDone, whole, `${bytes(each.bytesDone)} of ${bytes(whole)}`));
   }));
 }
 
@@ -231,7 +234,7 @@ async function refresh() {
   const cluster = await response.json();
   document.title = `Regent ${cluster.clusterId}`;
   byId('title').textContent = `Cluster ${cluster.clusterId}, seen by broker ${cluster.broker}`;
-  for (const part of [showFindings, showVerdict, showBrokers, showFailover, showReassignments, showPartitions, showTransactions, showChanges, showTerms]) part(cluster);
+  for (const part of [showFindings, showVerdict, showBrokers, showHealing, showPlan, showFailover, showReassignments, showPartitions, showTransactions, showChanges, showTerms]) part(cluster);
   lastResponseMs = Date.now();
 }
 

@@ -3,6 +3,7 @@ package io.regent.view;
 import io.regent.broker.BrokerInsight;
 import io.regent.broker.BrokerInsight.ControllerInsight;
 import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.OperationsState;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;
@@ -36,6 +37,7 @@ public final class FakeCluster implements ControllerInsight {
     public volatile List<OpenTransaction> transactions = List.of();
     public volatile List<Finding> findings = List.of();
     public volatile List<PastTerm> terms = List.of();
+    public volatile Optional<OperationsState> operations = Optional.empty();
 
     private final Map<String, Uuid> topicIds = new HashMap<>();
     private volatile int controller = 1;
@@ -54,7 +56,8 @@ public final class FakeCluster implements ControllerInsight {
                 this,
                 sensors,
                 () -> CompletableFuture.completedFuture(reassignments),
-                () -> CompletableFuture.completedFuture(transactions));
+                () -> CompletableFuture.completedFuture(transactions),
+                () -> CompletableFuture.completedFuture(operations));
     }
 
     /** This node becomes the controller; the next announcement is its first. */

@@ -84,7 +84,7 @@ class LivePageTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"400, dark", "1600, light"})
+    @CsvSource({"400, dark", "1400, light"})
     void everythingFitsIntoTheWindow(int width, String colours) {
         cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
         cluster.announce(
@@ -93,16 +93,18 @@ class LivePageTest {
         cluster.reassignments =
                 List.of(new Reassignment("orders", 1, List.of(3), List.of(1), 300_000_000, 700_000_000));
         cluster.transactions = List.of(new OpenTransaction("payments-".repeat(9), "Ongoing", 1, 60_000, 3));
+        cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.die(2);
         cluster.elect(3);
         cluster.announce(List.of(1, 3), List.of());
         cluster.announce(List.of(1, 3), orders(1, 3));
 
         browser.prefer(colours);
-        browser.open(endpoint.url(), width, 900);
+        browser.open(endpoint.url(), width, 1800);
         await("#verdict", "Broker 3 is the controller. 13 partitions under-replicated.");
         await("#steps", "all partitions have a leader");
-        await("#reassignments", "300,000,000 of 1,000,000,000 bytes");
+        await("#reassignments", "300 MB of 1 GB");
+        await("#plan-running", "orders-0");
 
         browser.screenshot(SCREENSHOTS.resolve("live-" + width + "-" + colours + ".png"));
         assertThat(browser.layoutFaults()).isEmpty();
@@ -248,5 +250,34 @@ class LivePageTest {
         cluster.transactions = List.of();
         await("#open-count", "0 open");
         assertThat(browser.driver().findElement(By.id("late")).isDisplayed()).isFalse();
+    }
+
+    @Test
+    void thePlanTheMarksAndHealingAreShownAsText() {
+        cluster.announce(List.of(1, 3), orders(1, 3));
+        cluster.operations = Optional.of(SampleOperations.state(true));
+        cluster.reassignments = List.of(
+                new Reassignment("orders", 0, List.of(3), List.of(1), 1, 1),
+                new Reassignment("orders", 7, List.of(3), List.of(1), 1, 1));
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("#verdict", "Broker 3 is in maintenance. Broker 1 is drained. A plan is running.");
+        await("[data-broker='3']", "maintenance");
+        await("[data-broker='1']", "drained");
+        await("#plan-progress", "1.5 GB of 6 GB");
+        assertThat(browser.text("#plan-facts"))
+                .contains("3 of 12 moves done", "48 MB/s", "limit 50 MB/s", "about 94 s left");
+        assertThat(browser.text("#plan-running")).contains("orders-0", "250 MB of 500 MB", SampleOperations.OBSTACLE);
+        assertThat(browser.text("#plan-waiting")).contains("6", "broker 3 receives 5 copies already");
+        assertThat(browser.text("#plan-skipped")).contains("orders-9", "its topic was deleted");
+        await("#healing-state", "For broker 2 it would create 12 replicas of 12 partitions elsewhere, with 6 GB.");
+        await("#healing-dead", "healing is disabled");
+        await("#reassignments", "orders-7");
+        assertThat(browser.text("#reassignments")).doesNotContain("orders-0");
+        assertThat(browser.driver().findElements(By.cssSelector("main img"))).isEmpty();
+
+        cluster.operations = Optional.of(SampleOperations.state(false));
+        await("#plan-state", "waits for a Regent controller");
+        assertThat(browser.text("#plan-facts")).doesNotContain("left");
     }
 }

@@ -134,6 +134,17 @@ final class Tree {
         return list(String.class, name, "an array of strings");
     }
 
+    boolean flag(String name) throws BadZnodeException {
+        if (values.get(name) instanceof JsonToken token && token.isBoolean()) {
+            return token == JsonToken.VALUE_TRUE;
+        }
+        throw bad(name, "is neither true nor false");
+    }
+
+    Tree object(String name) throws BadZnodeException {
+        return as(Tree.class, name, values.get(name), "an object");
+    }
+
     List<Tree> objects(String name) throws BadZnodeException {
         return list(Tree.class, name, "an array of objects");
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.regent.broker.BrokerInsight;
 import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.controller.fitness.Finding;
@@ -46,6 +47,7 @@ public final class ClusterJson implements AutoCloseable {
     /** Writes the cluster, with the partitions that are wanted. */
     public void write(OutputStream out, ClusterQuery query) throws IOException {
         terms.refresh();
+        Optional<OperationsState> operations = broker.operations().get().join();
         Overview overview = history.overview();
         Overview.Page page = overview.page(query.filter(), query.troubled(), query.offset(), query.limit());
         try (JsonGenerator json = JSON.createGenerator(out)) {
@@ -55,7 +57,7 @@ public final class ClusterJson implements AutoCloseable {
             json.writeNumberField("broker", broker.brokerId());
             controller(json, overview.snapshot());
             findings(json);
-            brokers(json, overview);
+            brokers(json, overview, operations);
             json.writeObjectFieldStart("partitions");
             json.writeNumberField("total", overview.snapshot().partitionCount());
             json.writeNumberField("leaderless", overview.leaderless());
@@ -73,6 +75,7 @@ public final class ClusterJson implements AutoCloseable {
             json.writeEndArray();
             json.writeEndObject();
             reassignments(json);
+            OperationsJson.write(json, operations);
             transactions.write(json);
             terms(json);
             changes(json, history.changes(SHOWN_CHANGES));
@@ -140,7 +143,8 @@ public final class ClusterJson implements AutoCloseable {
         json.writeEndArray();
     }
 
-    private void brokers(JsonGenerator json, Overview overview) throws IOException {
+    private void brokers(JsonGenerator json, Overview overview, Optional<OperationsState> operations)
+            throws IOException {
         json.writeArrayFieldStart("brokers");
         for (Map.Entry<Integer, Overview.Load> each : overview.brokers().entrySet()) {
             int id = each.getKey();
@@ -154,6 +158,7 @@ public final class ClusterJson implements AutoCloseable {
             json.writeStringField("rack", node.map(Node::rack).orElse(null));
             json.writeNumberField("leads", each.getValue().leads());
             json.writeNumberField("stores", each.getValue().stores());
+            OperationsJson.writeMarks(json, operations, id);
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -176,7 +181,7 @@ public final class ClusterJson implements AutoCloseable {
         }
     }
 
-    private static void ids(JsonGenerator json, String field, List<Integer> ids) throws IOException {
+    static void ids(JsonGenerator json, String field, List<Integer> ids) throws IOException {
         json.writeArrayFieldStart(field);
         for (int id : ids) {
             json.writeNumber(id);

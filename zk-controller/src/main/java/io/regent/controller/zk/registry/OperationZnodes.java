@@ -9,6 +9,7 @@ import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
 import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.HealingReport;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
@@ -21,6 +22,7 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.HealingZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.PlanProgressZnode;
 import io.regent.metadata.znode.PlanZnodes;
@@ -160,14 +162,19 @@ public final class OperationZnodes {
      * @param read must have no open plan
      */
     public CompletableFuture<Boolean> storePlan(Stored read, Plan plan, BrokerMarks marks) {
+        return storePlan(read, plan, marks, List.of());
+    }
+
+    private CompletableFuture<Boolean> storePlan(Stored read, Plan plan, BrokerMarks marks, List<Op> others) {
         if (read.openPlan().isPresent()) {
             throw new IllegalArgumentException("plan " + read.openPlan().get().id() + " has not ended");
         }
-        Op setMarks = write(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(marks));
+        List<Op> ops = new ArrayList<>(others);
+        ops.add(write(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(marks)));
         return RetriedCall.call(session, handle -> handle.children(PlanZnodes.MOVES))
                 .thenCompose(older -> storeChunks(plan)
-                        .thenCompose(stored -> swap(
-                                PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(plan.head()), List.of(setMarks)))
+                        .thenCompose(
+                                stored -> swap(PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(plan.head()), ops))
                         .thenCompose(isStored -> deleteChunks(
                                         isStored
                                                 ? older.stream()
@@ -192,6 +199,35 @@ public final class OperationZnodes {
                                                 .map(path -> Op.delete(path, -1))
                                                 .toList()))))
                 .handle((deleted, failure) -> failure == null);
+    }
+
+    public CompletableFuture<ZnodeCopy<HealingReport>> readHealing() {
+        return RetriedCall.call(
+                session,
+                handle -> handle.read(HealingZnode.PATH)
+                        .thenApply(znode -> copy(znode, HealingZnode::decode, new ArrayList<>())));
+    }
+
+    /** Replaces the report of healing. False, and nothing written, if it has changed since it was read. */
+    public CompletableFuture<Boolean> setHealing(ZnodeCopy<HealingReport> read, HealingReport next) {
+        return swap(HealingZnode.PATH, read, HealingZnode.encode(next), List.of());
+    }
+
+    /** As {@link #storePlan} and {@link #setHealing}, in one write. */
+    public CompletableFuture<Boolean> startHealing(
+            Stored read, Plan plan, ZnodeCopy<HealingReport> report, HealingReport next) {
+        return storePlan(
+                read, plan, read.marks(), List.of(write(HealingZnode.PATH, report, HealingZnode.encode(next))));
+    }
+
+    /** Cancels the open plan and replaces the report in one write. False, and nothing written, if either has changed since it was read. */
+    public CompletableFuture<Boolean> cancelHealing(Stored read, ZnodeCopy<HealingReport> report, HealingReport next) {
+        PlanHead cancelled = read.openPlan().orElseThrow().withCommand(PlanHead.Command.CANCEL);
+        return swap(
+                PlanZnodes.HEAD,
+                read.headZnode(),
+                PlanZnodes.encode(cancelled),
+                List.of(write(HealingZnode.PATH, report, HealingZnode.encode(next))));
     }
 
     private CompletableFuture<Boolean> storeChunks(Plan plan) {

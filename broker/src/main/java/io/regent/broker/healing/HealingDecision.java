@@ -1,0 +1,180 @@
+package io.regent.broker.healing;
+
+import com.google.common.math.LongMath;
+import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.HealingReport;
+import io.regent.metadata.HealingReport.DeadBroker;
+import io.regent.metadata.HealingReport.Verdict;
+import io.regent.metadata.PlanHead;
+import io.regent.metadata.PlanProgress;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides, for one moment, who is dead since when, who is due, and why the others are not. Pure.
+ *
+ * @param lastPlan the cluster's last plan, whether or not it has ended
+ * @param before the stored report
+ * @param nowMs wall-clock time
+ */
+public record HealingDecision(
+        HealingSettings settings,
+        Damage damage,
+        BrokerMarks marks,
+        Optional<PlanHead> lastPlan,
+        PlanProgress progress,
+        HealingReport before,
+        int controllerEpoch,
+        long nowMs) {
+    /** How long after a death or an election nothing is planned, so that the failover has the processors. */
+    public static final long SETTLE_MS = 3_000;
+
+    /** The least time until a plan that was cancelled, or moved nothing, is tried again: enough for an operator to act. */
+    static final long RETRY_MS = 30 * 60_000;
+
+    /** After an outage of many brokers, the last ones get this long to start too, or their delay if that is shorter. */
+    static final long OUTAGE_GRACE_MS = 5 * 60_000;
+
+    /** How often the report is written while a broker is dead, as proof that a controller watches it. */
+    static final long CONFIRM_MS = 5_000;
+
+    /** Longer than elections in quick succession take. */
+    static final long MAX_UNWATCHED_MS = 3 * CONFIRM_MS;
+
+    /**
+     * @param report without an estimate. The brokers that are {@link Verdict#DUE} get a plan
+     * @param toPlan the brokers for which a plan should be computed, to run or to report
+     * @param cancelReason why the open healing plan must be cancelled
+     */
+    public record Outcome(HealingReport report, SortedSet<Integer> toPlan, Optional<String> cancelReason) {}
+
+    public Outcome decide() {
+        SortedMap<Integer, DeadBroker> dead = new TreeMap<>();
+        damage.dead().forEach((id, loss) -> dead.put(id, judge(id, loss)));
+        HealingReport report = new HealingReport(settings.enabled(), controllerEpoch, nowMs, dead, Optional.empty());
+        Optional<String> cancelReason = runningHealing().flatMap(plan -> cancelReason(plan, dead));
+        // A plan that healing cancels itself does not postpone the next one.
+        return new Outcome(
+                cancelReason.isPresent() ? report.replace(Verdict.HEALING, Verdict.PLAN_OPEN) : report,
+                toPlan(report),
+                cancelReason);
+    }
+
+    /** Whether this report must replace the stored one. */
+    public boolean mustStore(HealingReport next) {
+        boolean differs = next.enabled() != before.enabled()
+                || !next.dead().equals(before.dead())
+                || !next.estimate().equals(before.estimate());
+        boolean isOld =
+                controllerEpoch != before.controllerEpoch() || Math.abs(nowMs - before.checkedMs()) >= CONFIRM_MS;
+        return differs || (isOld && !next.dead().isEmpty());
+    }
+
+    private DeadBroker judge(int id, Damage.Loss loss) {
+        Optional<DeadBroker> known = Optional.ofNullable(before.dead().get(id))
+                .filter(broker -> broker.epoch() == loss.epoch() && wasWatched());
+        boolean hasFailed =
+                known.filter(broker -> broker.verdict() == Verdict.HEALING).isPresent() && hasPlanFailed();
+        long sinceMs = known.map(DeadBroker::sinceMs).orElse(nowMs);
+        long delayFromMs = hasFailed
+                ? nowMs + Math.max(0, RETRY_MS - settings.delayMs())
+                : known.map(broker -> delayFromMs(id, broker)).orElse(nowMs);
+        long dueMs = Math.max(sinceMs + SETTLE_MS, LongMath.saturatedAdd(delayFromMs, settings.delayMs()));
+        boolean isPostponed = hasFailed
+                || known.filter(broker -> broker.verdict() == Verdict.POSTPONED).isPresent();
+        return new DeadBroker(
+                loss.epoch(), sinceMs, delayFromMs, dueMs, loss.replicas(), verdict(id, dueMs, isPostponed));
+    }
+
+    /** Apache Kafka's controller records no broker epochs, so a broker may have been back unnoticed during its term. */
+    private boolean wasWatched() {
+        return controllerEpoch <= before.controllerEpoch() + 1 || nowMs - before.checkedMs() <= MAX_UNWATCHED_MS;
+    }
+
+    private long delayFromMs(int id, DeadBroker known) {
+        if (known.verdict() == Verdict.MAINTENANCE && !marks.isInMaintenance(id)) {
+            return nowMs;
+        }
+        if (known.verdict() == Verdict.TOO_MANY_DEAD && !areTooManyDead() && known.dueMs() <= nowMs) {
+            return Math.max(known.delayFromMs(), nowMs - Math.max(0, settings.delayMs() - OUTAGE_GRACE_MS));
+        }
+        return known.delayFromMs();
+    }
+
+    /** Whether the plan that was healing is cancelled, has moved nothing, or is replaced, so that its outcome is unknown. */
+    private boolean hasPlanFailed() {
+        return lastPlan.filter(
+                        plan -> plan.origin() == PlanHead.Origin.HEALING && plan.command() != PlanHead.Command.CANCEL)
+                .filter(plan -> !progress.hasEnded(plan) || progress.status().done() > 0)
+                .isEmpty();
+    }
+
+    private Verdict verdict(int id, long dueMs, boolean isPostponed) {
+        if (marks.isInMaintenance(id)) {
+            return Verdict.MAINTENANCE;
+        }
+        if (runningHealing().filter(plan -> plan.emptied().contains(id)).isPresent()) {
+            return Verdict.HEALING;
+        }
+        if (areTooManyDead()) {
+            return Verdict.TOO_MANY_DEAD;
+        }
+        if (nowMs < dueMs) {
+            return isPostponed ? Verdict.POSTPONED : Verdict.DELAYED;
+        }
+        if (openPlan().isPresent()) {
+            return Verdict.PLAN_OPEN;
+        }
+        return settings.enabled() ? Verdict.DUE : Verdict.DISABLED;
+    }
+
+    private boolean areTooManyDead() {
+        return damage.dead().size() > settings.maxDeadBrokers() || damage.dead().size() >= damage.liveHosts();
+    }
+
+    private Optional<PlanHead> openPlan() {
+        return lastPlan.filter(plan -> !progress.hasEnded(plan));
+    }
+
+    private Optional<PlanHead> runningHealing() {
+        return openPlan()
+                .filter(plan -> plan.origin() == PlanHead.Origin.HEALING && plan.command() != PlanHead.Command.CANCEL);
+    }
+
+    private Optional<String> cancelReason(PlanHead plan, SortedMap<Integer, DeadBroker> dead) {
+        for (int id : plan.emptied()) {
+            if (marks.isInMaintenance(id)) {
+                return Optional.of("broker " + id + " is in maintenance");
+            }
+            if (damage.live().contains(id) || hasBeenBack(id)) {
+                return Optional.of("broker " + id + " has returned");
+            }
+        }
+        // The plan may wait forever for copies on that broker. An operator's pause is respected.
+        return dead.keySet().stream()
+                .filter(id -> dead.get(id).verdict() == Verdict.PLAN_OPEN
+                        && settings.enabled()
+                        && plan.command() == PlanHead.Command.RUN)
+                .findFirst()
+                .map(id -> "broker " + id + " is due too, and the next plan includes it");
+    }
+
+    private boolean hasBeenBack(int id) {
+        return damage.dead().containsKey(id)
+                && before.dead().containsKey(id)
+                && damage.dead().get(id).epoch() != before.dead().get(id).epoch();
+    }
+
+    /** The brokers that are due; if there are none, those that will be. */
+    private SortedSet<Integer> toPlan(HealingReport report) {
+        if (openPlan().isPresent()
+                || report.dead().values().stream().anyMatch(broker -> nowMs < broker.sinceMs() + SETTLE_MS)) {
+            return new TreeSet<>();
+        }
+        SortedSet<Integer> due = report.brokers(Verdict.DUE, Verdict.DISABLED);
+        return due.isEmpty() ? report.brokers(Verdict.DELAYED, Verdict.POSTPONED) : due;
+    }
+}

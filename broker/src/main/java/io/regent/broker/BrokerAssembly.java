@@ -29,6 +29,7 @@ import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PluginClasses;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.ReplicaOffsetsTopic;
+import io.regent.broker.healing.HealingSettings;
 import io.regent.broker.lifecycle.Faults;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.lifecycle.SimulatedFaults;
@@ -214,6 +215,7 @@ final class BrokerAssembly {
         Faults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
         registerAndServe(self, storage, server, listeners, controller, apis);
+        startHealing(self, controller);
         startReporters(self, configuration, sensors);
         Runnable controlledShutdown = () -> handOverLeaders(self, replicas, shutdownChannel);
         return new Running(
@@ -549,6 +551,13 @@ final class BrokerAssembly {
         controller.start();
         server.serve(config.hasBrokerRole() ? apis.router() : new ControllerOnlyHandler(apis.router(), controller));
         self.metrics().become(BrokerState.RUNNING);
+    }
+
+    private void startHealing(Member self, LocalControllerNode controller) {
+        if (config.hasControllerRole()) {
+            parts.keep("healing", controller.healer(HealingSettings.of(config), self.cluster()))
+                    .start();
+        }
     }
 
     /** Comes last, since some reporters are clients of their own broker. */

@@ -5,6 +5,7 @@ import io.regent.broker.BrokerInsight;
 import io.regent.broker.RegentConfigs;
 import io.regent.broker.StartupException;
 import io.regent.broker.api.controller.LocalController;
+import io.regent.broker.healing.HealingSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.controller.ControllerSettings;
@@ -23,6 +24,7 @@ import io.regent.controller.transport.ConnectionSecurity;
 import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
@@ -220,6 +222,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /** The controller epoch last seen in {@code /controller_epoch}. */
     public int knownEpoch() {
         return node.knownControllerEpoch();
+    }
+
+    /** Creates what heals dead brokers while this node is the active controller. The caller starts and closes it. */
+    public Healer healer(HealingSettings settings, ClusterConnection cluster) {
+        return new Healer(settings, node, new OperationZnodes(cluster.session()));
     }
 
     public BrokerInsight.ControllerInsight insight(ClusterConnection cluster) {

@@ -64,6 +64,7 @@
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <jgrapht.version>1.5.3</jgrapht.version>
     <archunit.version>1.5.0</archunit.version>
     <selenium.version>4.53.0</selenium.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -263,6 +264,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jgrapht</groupId>
+        <artifactId>jgrapht-core</artifactId>
+        <version>${jgrapht.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

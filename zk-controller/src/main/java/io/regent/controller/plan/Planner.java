@@ -58,6 +58,7 @@ public final class Planner {
     private static boolean evenOutCounts(Slots slots, List<Layout.Partition> partitions, Problems problems) {
         ReplicaExchanges exchanges = new ReplicaExchanges(slots, partitions);
         boolean isOptimal = Chains.evenOut(exchanges, slots.brokers);
+        TopicExchanges.evenOut(slots, exchanges);
         long largest =
                 partitions.stream().mapToLong(Layout.Partition::bytes).max().orElse(0);
         int most = IntStream.of(slots.brokers.live()).map(slots::count).max().orElse(0);

@@ -11,7 +11,7 @@ final class ReplicaExchanges implements Exchanges {
     private static final int COPY = 1 << 12;
 
     /** How many of a broker's replicas are compared for one move. More even out topics a little better, and take longer. */
-    private static final int SAMPLE = 96;
+    private static final int SAMPLE = 64;
 
     /** A prime above any number of slots: stepping by it visits each of a broker's slots once, with the topics mixed. */
     private static final long STRIDE = Integer.MAX_VALUE;

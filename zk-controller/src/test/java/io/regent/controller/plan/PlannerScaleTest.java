@@ -1,0 +1,146 @@
+package io.regent.controller.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.controller.plan.Layout.Partition;
+import io.regent.controller.plan.Layout.State;
+import io.regent.metadata.Replicas;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.admin.AdminUtils;
+import org.apache.kafka.admin.BrokerMetadata;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Plans for clusters of 100 and 110 brokers whose topics Kafka has placed. The long test prints the table of the manual. */
+class PlannerScaleTest {
+
+    private static final int BROKERS = 110;
+    private static final int OLD_BROKERS = 100;
+    private static final int FACTOR = 3;
+
+    /** @param racks the racks of the first brokers, repeated for the others */
+    private record Scenario(int partitions, int perTopic, String racks, boolean drains, Goal.Measure measure) {
+
+        List<BrokerMetadata> brokers(int count) {
+            return IntStream.range(0, count)
+                    .mapToObj(id -> new BrokerMetadata(
+                            id,
+                            Optional.of("" + racks.charAt(id % racks.length())).filter(rack -> !rack.equals("-"))))
+                    .toList();
+        }
+
+        Layout layout() {
+            TestLayouts layouts = new TestLayouts(racks.repeat(BROKERS).substring(0, BROKERS));
+            IntStream.range(OLD_BROKERS, drains ? BROKERS : 0).forEach(id -> layouts.state(id, State.DRAINED));
+            Random random = new Random(1);
+            for (int topic = 0; topic < partitions / perTopic; topic++) {
+                String name = "t" + topic;
+                for (List<Integer> ids :
+                        place(drains ? BROKERS : OLD_BROKERS, random).values()) {
+                    layouts.add(
+                            name,
+                            (long) (1e8 * Math.exp(random.nextGaussian())),
+                            ids.stream().mapToInt(id -> id).toArray());
+                }
+            }
+            return layouts.build();
+        }
+
+        /** What {@code --generate} proposes for one topic. It starts at a random broker. */
+        SortedMap<Integer, List<Integer>> place(int count, Random random) {
+            return new TreeMap<>(AdminUtils.assignReplicasToBrokers(
+                    brokers(count), perTopic, FACTOR, random.nextInt(count), random.nextInt(count)));
+        }
+
+        long copiesOfKafka(Layout layout) {
+            Random random = new Random(2);
+            Iterator<Partition> partitions = layout.partitions().iterator();
+            long copies = 0;
+            while (partitions.hasNext()) {
+                for (List<Integer> ids :
+                        place(drains ? OLD_BROKERS : BROKERS, random).values()) {
+                    copies += Replicas.of(ids)
+                            .without(partitions.next().replicas())
+                            .size();
+                }
+            }
+            return copies;
+        }
+
+        Goal goal() {
+            return new Goal(topic -> true, OptionalInt.empty(), measure, false);
+        }
+    }
+
+    private static List<Scenario> scenarios(int partitions) {
+        List<Scenario> scenarios = new ArrayList<>();
+        for (Goal.Measure measure : Goal.Measure.values()) {
+            for (boolean drains : List.of(false, true)) {
+                for (String racks : List.of("-", "abc", "aaabbcd")) {
+                    scenarios.add(new Scenario(partitions, 100, racks, drains, measure));
+                }
+                scenarios.add(new Scenario(partitions, partitions, "abc", drains, measure));
+            }
+        }
+        return scenarios;
+    }
+
+    @Test
+    void newBrokersGetTheirShareAndNothingElseIsCopied() {
+        Layout layout = new Scenario(11_000, 110, "-", false, Goal.Measure.COUNT).layout();
+        Proposal proposal = Planner.plan(layout, Goal.BALANCE);
+
+        assertThat(proposal.copies()).isEqualTo(3000);
+        assertThat(proposal.brokers().values())
+                .allMatch(change ->
+                        change.after().replicas() == 300 && change.after().leaders() == 100);
+    }
+
+    @Test
+    @Tag("long")
+    void largePlansAreNearTheirBoundsAndFinal() {
+        int partitions = Integer.getInteger("planner.partitions", 200_000);
+        for (Scenario scenario : scenarios(partitions)) {
+            if (!Pattern.compile(System.getProperty("planner.only", ""))
+                    .matcher(scenario.toString())
+                    .find()) {
+                continue;
+            }
+            Layout layout = scenario.layout();
+            long startCpuNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+            long startNanos = System.nanoTime();
+            Proposal proposal = Planner.plan(layout, scenario.goal());
+            long nanos = System.nanoTime() - startNanos;
+            long cpuNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startCpuNanos;
+            System.out.printf(
+                    Locale.ROOT,
+                    "%s: %d ms, CPU %d ms, %d moves, %d copies, bound %d, Kafka %d, bytes %.3f of the bound%n",
+                    scenario,
+                    nanos / 1_000_000,
+                    cpuNanos / 1_000_000,
+                    proposal.moves().size(),
+                    proposal.copies(),
+                    proposal.copiesBound(),
+                    scenario.copiesOfKafka(layout),
+                    (double) proposal.bytes() / proposal.bytesBound());
+
+            assertThat(Planner.plan(TestLayouts.after(layout, proposal), scenario.goal())
+                            .moves())
+                    .isEmpty();
+            if (scenario.measure() == Goal.Measure.COUNT) {
+                assertThat(proposal.copies()).isLessThanOrEqualTo(proposal.copiesBound() * 11 / 10);
+            }
+        }
+    }
+}

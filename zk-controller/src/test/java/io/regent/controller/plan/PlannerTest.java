@@ -1,0 +1,170 @@
+package io.regent.controller.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.controller.plan.Layout.State;
+import io.regent.controller.plan.Proposal.Problem;
+import io.regent.metadata.Move;
+import io.regent.metadata.Replicas;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PlannerTest {
+
+    private static final Goal BY_SIZE = new Goal(topic -> true, OptionalInt.empty(), Goal.Measure.SIZE, false);
+
+    private static Goal factor(int factor) {
+        return new Goal(topic -> true, OptionalInt.of(factor), Goal.Measure.COUNT, false);
+    }
+
+    private static List<Replicas> targets(TestLayouts layouts, Goal goal) {
+        return Planner.plan(layouts.build(), goal).moves().stream()
+                .map(Move::to)
+                .toList();
+    }
+
+    private static void assertUnmet(TestLayouts layouts, Goal goal, String words) {
+        Proposal proposal = Planner.plan(layouts.build(), goal);
+        assertThat(proposal.moves()).isEmpty();
+        assertThat(proposal.problems())
+                .filteredOn(Problem::leavesGoalUnmet)
+                .singleElement()
+                .extracting(Problem::message)
+                .asString()
+                .contains(words);
+    }
+
+    @Test
+    void anEvenOrEmptyClusterNeedsNoMove() {
+        assertThat(targets(
+                        new TestLayouts("abc")
+                                .add("t", 0, 0, 1)
+                                .add("t", 0, 1, 2)
+                                .add("t", 0, 2, 0),
+                        Goal.BALANCE))
+                .isEmpty();
+        assertThat(targets(new TestLayouts(""), Goal.BALANCE)).isEmpty();
+        assertThat(targets(new TestLayouts("--"), BY_SIZE)).isEmpty();
+    }
+
+    @Test
+    void aReplacementTakesThePositionAndTheRackOfTheDrainedReplica() {
+        assertThat(targets(new TestLayouts("abcab").state(1, State.DRAINED).add("t", 0, 0, 1, 2), Goal.BALANCE))
+                .containsExactly(Replicas.of(0, 4, 2));
+    }
+
+    @Test
+    void newBrokersGetTheirShareOfEachTopic() {
+
+        TestLayouts layouts = new TestLayouts("abcabcabc");
+        for (int p = 0; p < 8 * 12; p++) {
+            layouts.add("t" + p / 12, 0, p % 2 * 3, 1 + p / 2 % 2 * 3, 2 + p / 3 % 2 * 3);
+        }
+        Layout layout = layouts.build();
+        Proposal proposal = Planner.plan(layout, Goal.BALANCE);
+
+        assertThat(proposal.copies()).isEqualTo(96);
+        assertThat(TestLayouts.after(layout, proposal).partitions().stream()
+                        .flatMap(partition -> partition.replicas().stream()
+                                .mapToObj(id -> partition.id().topic() + " " + id))
+                        .collect(Collectors.groupingBy(key -> key, Collectors.counting()))
+                        .values())
+                .containsOnly(4L);
+    }
+
+    @Test
+    void aLowerFactorKeepsTheLeaderAndDropsTheLaggingReplica() {
+        TestLayouts layouts =
+                new TestLayouts("---").add("t", 0, Replicas.of(2, 0, 1), Replicas.of(2, 1), 1, Optional.empty());
+
+        assertThat(targets(layouts, factor(2))).containsExactly(Replicas.of(2, 1));
+    }
+
+    @Test
+    void aHigherFactorAddsReplicasInOtherRacks() {
+        assertThat(targets(new TestLayouts("aab").add("t", 0, 1), factor(2))).containsExactly(Replicas.of(1, 2));
+    }
+
+    @Test
+    void whatCannotBeDoneIsReportedOnceAndNotPlanned() {
+        Replicas both = Replicas.of(0, 1);
+        assertUnmet(
+                new TestLayouts("--").add("t", 0, 0).add("t", 0, 1),
+                factor(3),
+                "2 partitions cannot get replication factor 3");
+        assertUnmet(new TestLayouts("--").state(1, State.DRAINED).add("t", 0, 0, 1), Goal.BALANCE, "needs 2 brokers");
+        assertUnmet(new TestLayouts("--").state(0, State.DEAD).add("t", 0, 0), Goal.HEAL, "no live replica");
+        assertUnmet(
+                new TestLayouts("--").add("t", 0, both, both, 2, Optional.empty()),
+                factor(1),
+                "min.insync.replicas (2)");
+        assertUnmet(new TestLayouts("--").state(0, State.DRAINED).room(1, 9).add("t", 10, 0), Goal.BALANCE, "room");
+        assertUnmet(
+                new TestLayouts("---")
+                        .state(1, State.DEAD)
+                        .state(0, State.ABSENT)
+                        .add("t", 0, 0, 1),
+                Goal.HEAL,
+                "maintenance");
+        assertUnmet(
+                new TestLayouts("---")
+                        .state(1, State.DRAINED)
+                        .add("t", 0, both, both, 1, Optional.of("it is being reassigned")),
+                Goal.BALANCE,
+                "being reassigned");
+    }
+
+    @Test
+    void brokersWithoutARackAreNamedAndTheKnownRacksAreRespected() {
+        Proposal proposal =
+                Planner.plan(new TestLayouts("aa-").add("t", 0, 0, 1).build(), Goal.BALANCE);
+
+        assertThat(proposal.moves()).extracting(Move::to).containsExactly(Replicas.of(0, 2));
+        assertThat(proposal.problems())
+                .singleElement()
+                .extracting(Problem::message)
+                .asString()
+                .contains("[2]", "broker.rack");
+    }
+
+    @Test
+    void bytesAreEvenedOutByASwapWhereNoMoveHelps() {
+        Layout layout = new TestLayouts("--")
+                .add("t", 60, 0)
+                .add("t", 60, 0)
+                .add("t", 40, 1)
+                .add("t", 40, 1)
+                .build();
+
+        assertThat(Planner.plan(layout, BY_SIZE).brokers().values())
+                .allMatch(change -> change.after().bytes() == 100);
+    }
+
+    @Test
+    void aPartitionTooLargeForEvenBytesIsReported() {
+        Proposal proposal = Planner.plan(
+                new TestLayouts("--").add("t", 90, 0).add("t", 10, 1).build(), BY_SIZE);
+
+        assertThat(proposal.moves()).isEmpty();
+        assertThat(proposal.problems())
+                .singleElement()
+                .extracting(Problem::message)
+                .asString()
+                .contains("80 %");
+    }
+
+    @Test
+    void emptyPartitionsOfADrainedBrokerAreSpreadByCount() {
+        TestLayouts layouts =
+                new TestLayouts("---").state(2, State.DRAINED).add("t", 101, 0).add("t", 100, 1);
+        IntStream.range(0, 6).forEach(p -> layouts.add("u", 0, 2));
+
+        assertThat(Planner.plan(layouts.build(), BY_SIZE).brokers().values())
+                .extracting(change -> change.after().replicas())
+                .containsExactly(4, 4, 0);
+    }
+}

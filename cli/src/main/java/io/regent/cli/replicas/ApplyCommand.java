@@ -82,14 +82,13 @@ final class ApplyCommand implements Callable<Integer> {
         try (OperatedCluster cluster = access.open()) {
             ApplyReport report = cluster.update(stored -> store(cluster, stored, wanted));
             Optional<String> planId = report.plan().map(plan -> plan.head().id());
-            boolean isComplete = report.approval().skipped().isEmpty();
+            boolean isComplete = report.approval().isComplete();
             if (waits && planId.isPresent()) {
                 report.lines().forEach(output::note);
                 PlanReport end = new PlanWatch(cluster, output, planId.get()).follow();
                 output.result(end.lines(), report.document(Optional.of(end)));
                 if (!isComplete) {
-                    output.note("Skipped from the start, as listed above: "
-                            + Units.count(report.approval().skipped().size(), "partition"));
+                    output.note("The plan left out the partitions that are listed at the start; plan again.");
                 }
                 return exitCode(isComplete && end.hasSucceeded());
             }

@@ -27,6 +27,7 @@ record ApplyReport(Approval approval, Optional<Plan> plan, SortedSet<Integer> dr
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         list(lines, "Skipped", approval.skipped());
+        list(lines, "Not drained by this file", approval.staying());
         if (approval.inPlace() > 0) {
             lines.add("In place already: " + Units.count(approval.inPlace(), "partition"));
         }
@@ -37,7 +38,7 @@ record ApplyReport(Approval approval, Optional<Plan> plan, SortedSet<Integer> dr
         }
         if (plan.isEmpty()) {
             lines.add(
-                    approval.skipped().isEmpty()
+                    approval.isComplete()
                             ? "There is nothing to do."
                             : "There is nothing to do that this file allows; plan again.");
             return lines;
@@ -84,6 +85,7 @@ record ApplyReport(Approval approval, Optional<Plan> plan, SortedSet<Integer> dr
                 .put("inPlace", approval.inPlace())
                 .put("skipped", Lists.transform(approval.skipped(), ApplyReport::document))
                 .put("waiting", Lists.transform(approval.waiting(), ApplyReport::document))
+                .put("staying", Lists.transform(approval.staying(), ApplyReport::document))
                 .put("drain", drained)
                 .put("controller", PlanReport.controller(before))
                 .put("blocked", blocked())

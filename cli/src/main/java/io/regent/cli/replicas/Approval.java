@@ -3,6 +3,7 @@ package io.regent.cli.replicas;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.Output;
 import io.regent.controller.MoveState;
+import io.regent.controller.plan.Layout;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.ClusterImage;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What is left to do of a file in a cluster as it is. Pure.
@@ -23,8 +25,9 @@ import java.util.Set;
  * @param moves those to store, sorted
  * @param inPlace how many entries have their replicas already
  * @param waiting those of the moves that cannot begin yet
+ * @param staying the partitions that a broker which the file drains still has after these moves
  */
-record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obstacle> waiting) {
+record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obstacle> waiting, List<Obstacle> staying) {
     record Obstacle(PartitionId partition, String reason) {}
 
     /** @throws CommandFailure with the place, if the file names an unknown broker or contradicts itself */
@@ -49,7 +52,33 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
                 }
             }
         }
-        return new Approval(moves, file.entries().size() - moves.size() - skipped.size(), skipped, waiting);
+        return new Approval(
+                moves,
+                file.entries().size() - moves.size() - skipped.size(),
+                skipped,
+                waiting,
+                staying(moves, file.drain().keySet(), image));
+    }
+
+    /** Whether the cluster is as the file wants it, once the moves are made. */
+    boolean isComplete() {
+        return skipped.isEmpty() && staying.isEmpty();
+    }
+
+    /** Such as those of a topic that was created after the plan. */
+    private static List<Obstacle> staying(List<Move> moves, Set<Integer> drain, ClusterImage image) {
+        if (drain.isEmpty()) {
+            return List.of();
+        }
+        Map<PartitionId, Replicas> targets = moves.stream().collect(Collectors.toMap(Move::partition, Move::to));
+        List<Obstacle> staying = new ArrayList<>();
+        for (Layout.Partition each : Layout.of(image, Map.of()).partitions()) {
+            Replicas kept = targets.getOrDefault(each.id(), each.replicas()).filter(drain::contains);
+            if (!kept.isEmpty()) {
+                staying.add(new Obstacle(each.id(), "it stays on " + Output.brokers(kept.toList())));
+            }
+        }
+        return staying;
     }
 
     /** What a file of Kafka's does not say is taken from the cluster. */

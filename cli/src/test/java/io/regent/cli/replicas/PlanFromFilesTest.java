@@ -3,7 +3,7 @@ package io.regent.cli.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.ObjectArrays;
+import io.regent.cli.operations.CommandCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,14 +43,14 @@ class PlanFromFilesTest {
 
     @Test
     void aNewBrokerGetsItsShareAndTheFileIsTheSameEachTime() throws IOException {
-        Run run = plan("--brokers", "1,2,3", "--out", out.toString());
+        CommandCluster.Result run = plan("--brokers", "1,2,3", "--out", out.toString());
         String first = Files.readString(out);
 
         assertThat(run.exitCode()).isZero();
         assertThat(run.out())
                 .containsPattern("3 +- +live +0 -> 2 ")
                 .contains("Copies:  2 (lower bound 2)", "regent replicas apply " + out);
-        plan("--brokers", "3, 2, 1", "--out", out.toString());
+        plan("--brokers", "3,2,1", "--out", out.toString());
         assertThat(out).hasContent(first);
     }
 
@@ -81,7 +81,8 @@ class PlanFromFilesTest {
     void aFullDiskLeavesTheGoalUnmetAndTheFileIsStillWritten() throws IOException {
         String full = SIZES.replace(
                 "\"totalBytes\":-1,\"usableBytes\":-1", "\"totalBytes\":1000000000,\"usableBytes\":160000000");
-        Run run = plan("--brokers", "1,2,3", "--drain", "1", "--sizes", sizes(full), "--out", out.toString());
+        CommandCluster.Result run =
+                plan("--brokers", "1,2,3", "--drain", "1", "--sizes", sizes(full), "--out", out.toString());
 
         assertThat(run.exitCode()).isOne();
         assertThat(run.out()).contains("Not met: ");
@@ -120,7 +121,7 @@ class PlanFromFilesTest {
             --brokers 1,2 --dir elsewhere | --from plans without a cluster
             """)
     void wrongOptionsAreNamedAndNothingIsWritten(String options, String message) {
-        Run run = plan(ObjectArrays.concat(options.split(" "), "--out=" + out));
+        CommandCluster.Result run = plan(options, "--out=" + out);
 
         assertThat(run.exitCode()).isOne();
         assertThat(run.err()).contains(message);
@@ -143,8 +144,7 @@ class PlanFromFilesTest {
         return Files.writeString(directory.resolve("sizes.txt"), text).toString();
     }
 
-    private Run plan(String... options) {
-        return Run.replicas(
-                ObjectArrays.concat(new String[] {"plan", "--from", from.toString()}, options, String.class));
+    private CommandCluster.Result plan(String... options) {
+        return CommandCluster.runAsTyped("replicas plan --from " + from + " " + String.join(" ", options));
     }
 }

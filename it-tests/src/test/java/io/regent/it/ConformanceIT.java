@@ -132,9 +132,11 @@ class ConformanceIT {
     @Test
     @Order(4)
     void kafkasToolsPrintTheSame(@TempDir Path plans) throws Exception {
-        assertThat(new ToolScript(regent.nodes(), plans).run().lines())
-                .containsExactlyElementsOf(
-                        new ToolScript(kafka.nodes(), plans).run().lines().toList());
+        assertThat(new ToolScript(regent.nodes(), plans, "3,2").run().lines())
+                .containsExactlyElementsOf(new ToolScript(kafka.nodes(), plans, "2,3")
+                        .run()
+                        .lines()
+                        .toList());
     }
 
     @Test

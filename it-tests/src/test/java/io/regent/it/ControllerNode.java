@@ -27,6 +27,7 @@ final class ControllerNode implements AutoCloseable {
     static final int ID = 9;
 
     private final ItCluster cluster;
+    private final int id;
     private final Path directory;
     private final Path properties;
     private final NodeLauncher launcher;
@@ -37,17 +38,23 @@ final class ControllerNode implements AutoCloseable {
      * @param moreSettings lines of its properties file
      */
     ControllerNode(ItCluster cluster, Path directory, String... moreSettings) throws IOException {
-        this(cluster, directory, new RegentLauncher(), plaintext(cluster) + "\n" + String.join("\n", moreSettings));
+        this(ID, cluster, directory, new RegentLauncher(), plaintext(cluster) + "\n" + String.join("\n", moreSettings));
     }
 
     /** A node with the properties file and the JVM options of broker 1, but with its own listeners. */
     static ControllerNode likeBrokers(MixedCluster cluster, Path directory, String listeners) throws IOException {
         String ofBroker = Files.readString(cluster.nodes().local().files().properties(NodeName.broker(1)));
-        return new ControllerNode(cluster.nodes(), directory, cluster.launcher(), ofBroker + "\n" + listeners);
+        return new ControllerNode(ID, cluster.nodes(), directory, cluster.launcher(), ofBroker + "\n" + listeners);
     }
 
-    private ControllerNode(ItCluster cluster, Path directory, NodeLauncher launcher, String settings)
+    /** One of several such nodes, each with a directory of its own. */
+    static ControllerNode withId(int id, ItCluster cluster, Path directory) throws IOException {
+        return new ControllerNode(id, cluster, directory, new RegentLauncher(), plaintext(cluster));
+    }
+
+    private ControllerNode(int id, ItCluster cluster, Path directory, NodeLauncher launcher, String settings)
             throws IOException {
+        this.id = id;
         this.cluster = cluster;
         this.directory = directory;
         this.launcher = launcher;
@@ -56,7 +63,7 @@ final class ControllerNode implements AutoCloseable {
                 String.join(
                         "\n",
                         settings,
-                        "broker.id=" + ID,
+                        "broker.id=" + id,
                         "log.dirs=" + directory.resolve("data"),
                         "regent.node.roles=controller",
                         "regent.controller.preferred=true"));
@@ -84,13 +91,20 @@ final class ControllerNode implements AutoCloseable {
 
     /** Starts it, and waits until it is the active controller. */
     void start() {
-        process = NodeStarter.start(launcher.brokerCommand(properties), directory.resolve("controller.log"));
-        Awaitility.await("node " + ID + " is the controller")
+        launch();
+        Awaitility.await("node " + id + " is the controller")
                 .atMost(ItCluster.TIMEOUT)
                 .until(() -> {
                     assertThat(process.isAlive()).as(log()).isTrue();
-                    return cluster.controller().brokerId() == ID;
+                    return cluster.controller().brokerId() == id;
                 });
+    }
+
+    /** Starts it unless it runs, and does not wait. */
+    void launch() {
+        if (process == null || !process.isAlive()) {
+            process = NodeStarter.start(launcher.brokerCommand(properties), directory.resolve("controller.log"));
+        }
     }
 
     String log() throws IOException {
@@ -122,7 +136,7 @@ final class ControllerNode implements AutoCloseable {
     int awaitOtherController() {
         return Awaitility.await("another controller")
                 .atMost(ItCluster.TIMEOUT)
-                .until(cluster::controller, controller -> controller.brokerId() != ID)
+                .until(cluster::controller, controller -> controller.brokerId() != id)
                 .brokerId();
     }
 

@@ -105,6 +105,34 @@ class DrillIT {
         assertThat(report).contains("Nothing acknowledged was lost.").containsPattern("duplicated\\s+0");
     }
 
+    /** The drill's exit code judges the plan, the broker, the throttles and the rate. */
+    @Test
+    void aDrainEndsAtItsRateThoughTheControllerIsKilledTwice() throws Exception {
+        String report = PeerProcess.regent("drill", "--fault=drain", "--pause=0", "--expect=60000");
+
+        assertThat(report)
+                .containsPattern("Controllers killed meanwhile +2")
+                .containsPattern("Replicas left on the broker +0")
+                .containsPattern("Throttles left +0")
+                .contains("drain: as expected", "is released", "Nothing acknowledged was lost.");
+    }
+
+    @Test
+    @Tag("long")
+    void aSecuredClusterIsDrainedTwiceAndThenLosesItsLastBroker(@TempDir Path directory) throws Exception {
+        Path plan = Files.writeString(
+                directory.resolve("drain.drill"),
+                "--secure --pause 1 --expect 60000\ndrain --kills 2\nkill --victim 4");
+        Path json = directory.resolve("figures.json");
+        Path html = directory.resolve("report.html");
+
+        String report = PeerProcess.regent("drill", "--plan=" + plan, "--json=" + json, "--html=" + html);
+
+        assertThat(report).contains("Drain 2 of 2", "Kill 1 of 1", "Nothing acknowledged was lost.");
+        assertThat(Files.readString(json)).contains("\"measuredBytesPerSecond\"", "\"throttlesLeft\" : 0");
+        assertThat(Files.readString(html)).contains("Measured rate");
+    }
+
     @Test
     @Tag("long")
     void staggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {

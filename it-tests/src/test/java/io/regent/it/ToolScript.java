@@ -28,6 +28,7 @@ import org.awaitility.Awaitility;
 final class ToolScript {
     private final ItCluster cluster;
     private final Path directory;
+    private final String orderAfterCancel;
 
     /**
      * A run of a tool. It is repeated until the output has the awaited text, which must not occur before the broker has received
@@ -35,8 +36,12 @@ final class ToolScript {
      */
     private record Step(String awaited, KafkaTool tool, String arguments) {}
 
-    /** @param directory for reassignment plans */
-    ToolScript(ItCluster cluster, Path directory) {
+    /**
+     * @param directory for reassignment plans
+     * @param orderAfterCancel the replicas that this cluster gives 3,2 when its move to 2,1 is cancelled. The output omits them
+     */
+    ToolScript(ItCluster cluster, Path directory, String orderAfterCancel) {
+        this.orderAfterCancel = orderAfterCancel;
         this.cluster = cluster;
         this.directory = directory;
     }
@@ -47,6 +52,8 @@ final class ToolScript {
         String unknown = plan("unknown", "tooled", "2,9");
         String slow = plan("slow", "slow", "2,1");
         String configured = "--entity-type topics --entity-name tooled";
+        String cancelled = "is " + orderAfterCancel + " rather than 2,1";
+        String described = "Topic: slow\tPartition: 0\tLeader: 3\tReplicas: " + orderAfterCancel + "\tIsr: 3,2\tElr";
         List<Step> script = List.of(
                 new Step("exit 0", TOPICS, "--create --topic tooled --replica-assignment 3:2,2:3"),
                 new Step("already exists", TOPICS, "--create --topic tooled --partitions 2"),
@@ -70,15 +77,15 @@ final class ToolScript {
                 new Step("Replicas: 2,1,3\tIsr: 3,2\tAdding Replicas: 1", TOPICS, "--describe --topic slow"),
                 new Step("Cannot execute because", REASSIGN, slow + " --execute --throttle 1"),
                 new Step("Successfully cancelled", REASSIGN, slow + " --cancel"),
-                new Step("is 2,3 rather than 2,1", REASSIGN, slow + " --verify"),
-                new Step("Replicas: 2,3\tIsr: 3,2\tElr", TOPICS, "--describe --topic slow"),
+                new Step(cancelled, REASSIGN, slow + " --verify"),
+                new Step(described, TOPICS, "--describe --topic slow"),
                 new Step("exit 0", TOPICS, "--delete --topic slow"),
                 new Step("Replicas: 2,1\tIsr: 2,1\tElr", TOPICS, "--describe --topic tooled"),
                 new Step("exit 0", TOPICS, "--delete --topic tooled"),
                 new Step("does not exist as expected", TOPICS, "--delete --topic tooled"));
 
         createSlowTopic();
-        return outputOf(script);
+        return outputOf(script).replace(cancelled, "(cancelled)").replace(described, "(described)");
     }
 
     /** Writes a reassignment plan, and returns the option for it. */

@@ -141,6 +141,9 @@ final class DrillOptions {
             throw new CommandFailure((failingDisks ? "--failing-disks" : "--fault disk")
                     + " needs a --replication-factor of at least 2");
         }
+        if (needs(plan, Need.PLANS)) {
+            checkDrain(size);
+        }
         if (needs(plan, Need.SPARE_BROKER) && size <= replicationFactor) {
             throw new CommandFailure(
                     "--fault reassign needs more brokers than replicas: use --brokers " + (replicationFactor + 1));
@@ -154,6 +157,26 @@ final class DrillOptions {
                 secure,
                 overrides,
                 keep);
+    }
+
+    private void checkDrain(int size) {
+        // The internal topics have three replicas, whatever the drill's topic has.
+        int least = Math.max(DEFAULT_BROKERS, replicationFactor) + 1;
+        if (size < least) {
+            throw new CommandFailure(
+                    "--fault drain needs more brokers than any topic has replicas: use --brokers " + least);
+        }
+    }
+
+    /**
+     * @param remedy how to choose Regent with this command
+     * @throws CommandFailure when a fault needs Regent's controller, which Apache Kafka does not have
+     */
+    static void requireNoPlans(DrillPlan plan, String remedy) {
+        if (needs(plan, Need.PLANS)) {
+            throw new CommandFailure(
+                    "--fault drain needs Regent's controller, since Apache Kafka's does not execute plans: " + remedy);
+        }
     }
 
     /** @throws CommandFailure when a fault or an option needs a ZooKeeper, which KRaft mode does not have */

@@ -2,6 +2,7 @@ package io.regent.lab.drill;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ActiveController;
+import io.regent.lab.drill.fault.DrainOutcome;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.fault.Fault;
@@ -49,6 +50,7 @@ final class DrillRound implements Scene {
     private final Map<BrokerAddress, Integer> supervisedStarts = new LinkedHashMap<>();
     private FailoverTimeline timeline;
     private int shown;
+    private Optional<DrainOutcome> drain = Optional.empty();
 
     /**
      * @param number of the round within its step, from 1 on
@@ -144,7 +146,8 @@ final class DrillRound implements Scene {
                 interrupted,
                 timeline.all(),
                 longestGaps,
-                recovered);
+                recovered && !timeline.reached(Stage.GAVE_UP),
+                drain);
     }
 
     /** The result of a round without a fault, because the cluster did not recover from a failed log directory. */
@@ -215,6 +218,25 @@ final class DrillRound implements Scene {
     @Override
     public BrokerAddress victim() {
         return victim;
+    }
+
+    @Override
+    public BrokerAddress awaitController() {
+        ActiveController[] last = new ActiveController[1];
+        boolean elected = await(() -> {
+            last[0] = context.controllerWatch().orElseThrow().controller();
+            return last[0].exists();
+        });
+        if (!elected) {
+            throw new CommandFailure(
+                    "no controller was elected within " + context.waiter().timeoutMs() / 1_000 + " s");
+        }
+        return before.live().get(last[0].brokerId());
+    }
+
+    @Override
+    public void drained(DrainOutcome outcome) {
+        drain = Optional.of(outcome);
     }
 
     @Override

@@ -26,8 +26,8 @@ final class FaultOptions {
             description = "kill (kill -9), stop (controlled shutdown), hang (SIGSTOP), cut (drop all of the broker's"
                     + " packets), cut-zookeeper (drop those to and from ZooKeeper), znode (delete /controller), session"
                     + " (expire the controller's session), zookeeper (kill ZooKeeper servers), restart (rolling"
-                    + " restart), reassign (kill during a reassignment), disk (fill a log directory) or power (kill,"
-                    + " discard unflushed data, restart immediately)"
+                    + " restart), reassign (kill during a reassignment), disk (fill a log directory), power (kill,"
+                    + " discard unflushed data, restart immediately) or drain (drain a broker, and kill the controller twice meanwhile)"
                     + " (default: kill).")
     private String fault;
 

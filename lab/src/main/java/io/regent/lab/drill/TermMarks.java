@@ -3,13 +3,21 @@ package io.regent.lab.drill;
 import io.regent.cli.node.ActiveController;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.observe.ControllerWatch;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Adds the end of a controller's term and the next election to a timeline.
  *
  * <p>Any thread.
  */
-record TermMarks(FailoverTimeline timeline, ActiveController before) implements ControllerWatch.Listener {
+final class TermMarks implements ControllerWatch.Listener {
+    private final FailoverTimeline timeline;
+    private final AtomicReference<ActiveController> last;
+
+    TermMarks(FailoverTimeline timeline, ActiveController before) {
+        this.timeline = timeline;
+        this.last = new AtomicReference<>(before);
+    }
 
     @Override
     public void gone(long nanos) {
@@ -18,7 +26,7 @@ record TermMarks(FailoverTimeline timeline, ActiveController before) implements 
 
     @Override
     public void elected(ActiveController controller, long nanos) {
-        timeline.mark(Stage.ELECTED, nanos, controller.brokerId(), text(before, controller));
+        timeline.mark(Stage.ELECTED, nanos, controller.brokerId(), text(last.getAndSet(controller), controller));
     }
 
     static String text(ActiveController before, ActiveController controller) {

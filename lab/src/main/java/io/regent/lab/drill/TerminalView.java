@@ -66,7 +66,7 @@ final class TerminalView implements DrillView {
 
     private static String colour(Stage stage) {
         return switch (stage) {
-            case KILLED, TAILS_LOST, FAULT, STOPPED, GAVE_UP -> RED;
+            case APPLIED, KILLED, TAILS_LOST, FAULT, STOPPED, GAVE_UP -> RED;
             case ELECTED, LEADERS_MOVED -> YELLOW;
             case WRITABLE, RECOVERED, REJOINED, MOVED -> GREEN;
             case NOTICED, CONTROLLER_GONE, UNDONE, RESTARTED -> "";

@@ -18,7 +18,8 @@ public final class Faults {
             new RollingRestart(),
             new KillDuringMoves(),
             new FullDisk(),
-            new PowerCut(1, 0, 1));
+            new PowerCut(1, 0, 1),
+            new Drain());
 
     private Faults() {}
 

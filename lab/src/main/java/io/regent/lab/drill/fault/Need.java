@@ -14,5 +14,7 @@ public enum Need {
     /** Connections that can be cut. */
     LINKS,
     /** Log directories that can be filled. */
-    SMALL_DISK
+    SMALL_DISK,
+    /** A controller that executes plans: Regent's. */
+    PLANS
 }

@@ -17,6 +17,16 @@ public interface Scene {
     /** The broker that the fault hits; for a fault of ZooKeeper or of all brokers, the active controller. */
     BrokerAddress victim();
 
+    /**
+     * The broker that is the active controller now.
+     *
+     * @throws io.regent.cli.common.CommandFailure when none is elected in time
+     */
+    BrokerAddress awaitController();
+
+    /** Adds the outcome of a drain to the result of the round. */
+    void drained(DrainOutcome outcome);
+
     /** The brokers that were live before the fault, by id. */
     List<BrokerAddress> brokers();
 

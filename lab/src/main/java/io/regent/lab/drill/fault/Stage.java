@@ -2,6 +2,7 @@ package io.regent.lab.drill.fault;
 
 /** The stages of a fault and its failover, in their usual order. Scripts read the names and labels: they stay. */
 public enum Stage {
+    APPLIED("applied"),
     KILLED("killed"),
     FAULT("fault"),
     TAILS_LOST("tails lost"),

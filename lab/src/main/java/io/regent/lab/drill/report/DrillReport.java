@@ -88,6 +88,7 @@ public final class DrillReport {
                 new Block.Drawing(() -> tag("p.soft", drill.cluster() + ", topic " + topic)),
                 Table.of(drill, Stream.concat(WAITS.stream(), RECORDS.stream()).toList()),
                 new Block.Lines(alarms)));
+        DrainReport.section(rounds).ifPresent(blocks::add);
         drill.transfers().ifPresent(transfers -> blocks.add(transactions(transfers)));
         blocks.add(new Block.Lines(
                 Stream.concat(drill.judgements().stream().map(Judgement::text), Stream.of(DrillText.conclusion(drill)))

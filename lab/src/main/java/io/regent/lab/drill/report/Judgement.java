@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The rounds of one fault, compared with what was expected. They are judged by the median of their waits, so that a
@@ -36,12 +37,14 @@ public record Judgement(String fault, Expectation expected, long waitedMs, List<
 
     private static Judgement of(Key key, List<RoundResult> rounds) {
         long waitedMs = TimeUnit.NANOSECONDS.toMillis(RoundResult.medianGapNanos(rounds));
-        List<String> differences = rounds.stream()
+        Stream<String> ofFailovers = rounds.stream()
                 .map(round -> round.first(Stage.ELECTED).isPresent())
                 .distinct()
-                .flatMap(elected -> key.expected.differences(waitedMs, elected).stream())
-                .distinct()
-                .toList();
+                .flatMap(elected -> key.expected.differences(waitedMs, elected).stream());
+        Stream<String> ofDrains =
+                rounds.stream().flatMap(round -> round.drain().stream()).flatMap(drain -> drain.differences().stream());
+        List<String> differences =
+                Stream.concat(ofFailovers, ofDrains).distinct().toList();
         return new Judgement(key.fault, key.expected, waitedMs, differences);
     }
 

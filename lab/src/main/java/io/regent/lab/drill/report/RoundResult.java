@@ -1,6 +1,7 @@
 package io.regent.lab.drill.report;
 
 import io.regent.cli.node.ActiveController;
+import io.regent.lab.drill.fault.DrainOutcome;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
@@ -26,6 +27,7 @@ import java.util.stream.IntStream;
  * @param moments the timeline, in chronological order
  * @param gaps for each partition its longest gaps, in times since the fault
  * @param recovered whether every partition accepted writes again in time, and the victim rejoined the ISR
+ * @param drain what was observed of the drain, if the fault was one
  */
 public record RoundResult(
         String fault,
@@ -37,7 +39,8 @@ public record RoundResult(
         List<Integer> interrupted,
         List<TimelineEvent> moments,
         List<List<Gap>> gaps,
-        boolean recovered) {
+        boolean recovered,
+        Optional<DrainOutcome> drain) {
     /** For each partition, the longest time between two acknowledged writes. */
     public List<Long> longestGapsNanos() {
         return gaps.stream()
@@ -88,6 +91,7 @@ public record RoundResult(
                         longestGapsNanos().stream().map(Numbers::toMs).toList())
                 .with("gaps", allGaps)
                 .with("recovered", recovered)
+                .with("drain", drain.map(DrainReport::fields))
                 .with("timeline", moments.stream().map(TimelineEvent::fields).toList());
     }
 

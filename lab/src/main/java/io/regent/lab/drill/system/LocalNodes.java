@@ -9,6 +9,7 @@ import io.regent.cli.node.Signal;
 import io.regent.cli.node.ZooKeeperProbe;
 import io.regent.lab.node.NodeBeans;
 import io.regent.lab.node.StoredLogs;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,6 +37,11 @@ final class LocalNodes implements OwnNodes {
         this.cluster = cluster;
         this.network = network;
         this.cleanUp = cleanUp;
+    }
+
+    @Override
+    public Path directory() {
+        return cluster.files().directory();
     }
 
     @Override

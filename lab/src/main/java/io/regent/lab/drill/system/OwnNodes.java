@@ -1,5 +1,6 @@
 package io.regent.lab.drill.system;
 
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
@@ -10,6 +11,9 @@ import org.apache.kafka.common.TopicPartition;
  * <p>One thread.
  */
 public interface OwnNodes {
+    /** The directory of the cluster, as {@code --dir} takes it. */
+    Path directory();
+
     /** Starts a controlled shutdown of a broker, without waiting for it to exit. */
     String stop(BrokerAddress broker);
 

@@ -8,6 +8,7 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.OwnNodes;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,21 @@ class FaultsTest {
         @Override
         public BrokerAddress victim() {
             return brokers().get(1);
+        }
+
+        @Override
+        public BrokerAddress awaitController() {
+            return victim();
+        }
+
+        @Override
+        public void drained(DrainOutcome outcome) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Path directory() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -50,7 +50,8 @@ class DrillTextTest {
                 List.of(1),
                 List.of(new TimelineEvent(Stage.KILLED, 0, "broker 2")),
                 SampleDrills.gaps(10, gapMs),
-                recovered);
+                recovered,
+                Optional.empty());
     }
 
     private static List<String> text(DrillResult result) {

@@ -55,7 +55,8 @@ class FailoverReportTest {
                 List.of(1),
                 moments,
                 SampleDrills.gaps(10, gapMs),
-                true);
+                true,
+                Optional.empty());
     }
 
     private static List<String> cells(List<FailoverResult> results) {

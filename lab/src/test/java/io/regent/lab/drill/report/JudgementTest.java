@@ -8,6 +8,7 @@ import io.regent.lab.drill.fault.Expectation.Controller;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class JudgementTest {
@@ -25,7 +26,8 @@ class JudgementTest {
                         .map(stage -> new TimelineEvent(stage, 0, ""))
                         .toList(),
                 SampleDrills.gaps(waitedMs),
-                true);
+                true,
+                Optional.empty());
     }
 
     @Test

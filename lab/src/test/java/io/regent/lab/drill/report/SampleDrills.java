@@ -58,7 +58,8 @@ public final class SampleDrills {
                 List.of(1),
                 List.of(moments),
                 gaps,
-                true);
+                true,
+                Optional.empty());
     }
 
     /** @param rounds the one with the longest waits first */

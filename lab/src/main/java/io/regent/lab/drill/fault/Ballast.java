@@ -1,0 +1,67 @@
+package io.regent.lab.drill.fault;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.lab.node.KafkaClients;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** A topic that gives a drain something to copy: the drill's own records are too few. One thread. */
+record Ballast(KafkaClients clients, String topic) {
+    static final long BYTES = 90_000_000;
+
+    /** More than move at a time, so that each controller has moves to begin. */
+    private static final int PARTITIONS = 18;
+
+    private static final int RECORD_BYTES = 100_000;
+
+    /** Creates the topic with a replica of each partition on each of these brokers, and waits until all have its records. */
+    void create(Admin admin, List<Integer> brokers) {
+        Map<Integer, List<Integer>> assignment = new TreeMap<>();
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            List<Integer> replicas = new ArrayList<>(brokers);
+            Collections.rotate(replicas, partition);
+            assignment.put(partition, replicas);
+        }
+        KafkaClients.await(
+                admin.createTopics(List.of(new NewTopic(topic, assignment))).all(), "create the topic " + topic);
+        fill();
+    }
+
+    private void fill() {
+        AtomicReference<Exception> failure = new AtomicReference<>();
+        try (Producer<byte[], byte[]> producer =
+                clients.producer(Map.of("client.id", "regent-drill", "acks", "all"), new ByteArraySerializer())) {
+            byte[] value = new byte[RECORD_BYTES];
+            // Random, so that the size holds on brokers that compress.
+            ThreadLocalRandom.current().nextBytes(value);
+            for (int record = 0; record < BYTES / RECORD_BYTES && failure.get() == null; record++) {
+                var unused = producer.send(
+                        new ProducerRecord<>(topic, record % PARTITIONS, null, value),
+                        (metadata, error) -> failure.compareAndSet(null, error));
+            }
+        }
+        if (failure.get() != null) {
+            throw new CommandFailure(
+                    "cannot write to the topic " + topic + ": " + failure.get().getMessage(), failure.get());
+        }
+    }
+
+    void delete(Admin admin) {
+        KafkaClients.await(admin.deleteTopics(List.of(topic)).all(), "delete the topic " + topic);
+    }
+
+    boolean isGone(Admin admin) {
+        return !KafkaClients.await(admin.listTopics().names(), "list the topics")
+                .contains(topic);
+    }
+}

@@ -60,10 +60,6 @@ public final class Numbers {
         return count(megabytes) + " MB";
     }
 
-    public static String rate(long bytesPerSecond) {
-        return String.format(Locale.ROOT, "%.2f MB/s", bytesPerSecond / 1e6);
-    }
-
     static String percent(double share) {
         return String.format(Locale.ROOT, "%.2f%%", 100 * share);
     }

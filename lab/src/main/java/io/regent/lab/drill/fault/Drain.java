@@ -1,6 +1,6 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.lab.report.Numbers;
+import io.regent.cli.common.Units;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
@@ -25,7 +25,7 @@ record Drain() implements Fault {
 
     @Override
     public String title(String victim) {
-        return "drain a broker at " + Numbers.rate(DrainRun.BYTES_PER_SECOND) + " and kill the controller twice, first "
+        return "drain a broker at " + Units.rate(DrainRun.BYTES_PER_SECOND) + " and kill the controller twice, first "
                 + victim;
     }
 

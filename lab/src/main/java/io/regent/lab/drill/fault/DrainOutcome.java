@@ -1,5 +1,6 @@
 package io.regent.lab.drill.fault;
 
+import io.regent.cli.common.Units;
 import io.regent.lab.report.Numbers;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +57,8 @@ public record DrainOutcome(
             differences.add("throttles are left (" + String.join(", ", throttlesLeft) + ")");
         }
         if (!keptRate()) {
-            differences.add("the rate was " + Numbers.rate(measuredBytesPerSecond()) + ", not within a fifth of "
-                    + Numbers.rate(givenBytesPerSecond));
+            differences.add("the rate was " + Units.rate(measuredBytesPerSecond()) + ", not within a fifth of "
+                    + Units.rate(givenBytesPerSecond));
         }
         return differences;
     }
@@ -65,7 +66,7 @@ public record DrainOutcome(
     /** The measured rate with the figures behind it. */
     public String rateText() {
         return "broker " + busiest.broker + (busiest.received ? " received " : " sent ")
-                + Numbers.mb(Math.round(busiest.bytes / 1e6)) + " in " + Numbers.duration(ms) + ": "
-                + Numbers.rate(measuredBytesPerSecond());
+                + Units.bytes(busiest.bytes) + " in " + Numbers.duration(ms) + ": "
+                + Units.rate(measuredBytesPerSecond());
     }
 }

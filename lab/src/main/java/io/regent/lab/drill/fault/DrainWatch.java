@@ -55,21 +55,20 @@ final class DrainWatch implements AutoCloseable {
         this.topics = await(
                 admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         this.copied = new CopiedBytes(assigned());
-        var unused = reader.scheduleWithFixedDelay(this::readIfPossible, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        var unused = reader.scheduleWithFixedDelay(() -> unlessDown(this::read), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void readIfPossible() {
+    private void read() {
+        Map<TopicPartition, TopicPartitionInfo> partitions = partitions(READING_TIMEOUT_MS);
+        logs(brokers, READING_TIMEOUT_MS).values().forEach(logs -> unlessDown(() -> count(partitions, await(logs))));
+    }
+
+    /** Sizes are cumulative, so the next reading makes up for one that fails. */
+    private static void unlessDown(Runnable reading) {
         try {
-            Map<TopicPartition, TopicPartitionInfo> partitions = partitions(READING_TIMEOUT_MS);
-            logs(brokers, READING_TIMEOUT_MS)
-                    .values()
-                    .forEach(logs -> logs.whenComplete((sizes, error) -> {
-                        if (error == null) {
-                            count(partitions, sizes);
-                        }
-                    }));
+            reading.run();
         } catch (CommandFailure brokerIsDown) {
-            // Sizes are cumulative, so the next reading makes up for this one.
+            // The drill itself kills brokers.
         }
     }
 

@@ -1,5 +1,6 @@
 package io.regent.lab.drill.report;
 
+import io.regent.cli.common.Units;
 import io.regent.lab.drill.fault.DrainOutcome;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
@@ -37,14 +38,14 @@ final class DrainReport {
             new Row<>(
                     "givenBytesPerSecond",
                     "Given rate",
-                    drain -> Cell.of(drain.givenBytesPerSecond(), Numbers.rate(drain.givenBytesPerSecond()))),
+                    drain -> Cell.of(drain.givenBytesPerSecond(), Units.rate(drain.givenBytesPerSecond()))),
             new Row<>(
                     "measuredBytesPerSecond",
                     "Measured rate",
                     drain -> checked(
                             drain.keptRate(),
                             drain.measuredBytesPerSecond(),
-                            Numbers.rate(drain.measuredBytesPerSecond()))));
+                            Units.rate(drain.measuredBytesPerSecond()))));
 
     private DrainReport() {}
 

@@ -62,13 +62,13 @@ class DrainReportTest {
                         "the controller was killed 1 time during the plan instead of 2",
                         "broker 4 still has 2 replicas",
                         "throttles are left (broker 1: a key)",
-                        "the rate was 1.00 MB/s, not within a fifth of 3.00 MB/s");
+                        "the rate was 1 MB/s, not within a fifth of 3 MB/s");
     }
 
     @Test
     void theReportShowsTheGivenAndTheMeasuredRate() {
         assertThat(String.join("\n", TextRenderer.lines(DrillReport.of(drill(copied(87_000_000))))))
-                .containsPattern("Given rate +3.00 MB/s")
-                .containsPattern("Measured rate +2.90 MB/s");
+                .containsPattern("Given rate +3 MB/s")
+                .containsPattern("Measured rate +2.9 MB/s");
     }
 }

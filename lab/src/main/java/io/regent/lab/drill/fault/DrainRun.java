@@ -114,7 +114,7 @@ final class DrainRun {
                         scene.cluster().kill(controller) + ", the controller, after "
                                 + 100 * watch.busiest().bytes() / Ballast.BYTES + " % of the copying");
                 kills++;
-                if (!scene.startAgain(controller)) {
+                if (!scene.awaitDeclaredDead(controller) || !scene.startAgain(controller)) {
                     return kills;
                 }
             }

@@ -134,7 +134,9 @@ class FaultsTest {
             return condition.getAsBoolean();
         }
 
-        @Override
+        @Override public boolean awaitDeclaredDead(BrokerAddress broker) { return true; }
+
+@Override
         public boolean awaitInSync(BrokerAddress broker) {
             events.add("await " + broker.id());
             return true;

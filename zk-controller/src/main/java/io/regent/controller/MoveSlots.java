@@ -26,11 +26,19 @@ final class MoveSlots {
      */
     static final int MAX_THROTTLED_TOPICS = 4;
 
+    /** A smaller partition is copied by one fetch, with the default of {@code replica.fetch.max.bytes}. */
+    private static final long LARGE_BYTES = 1 << 20;
+
+    /** So many large copies use a broker's rate: one continues while the other is replaced. */
+    private static final int LARGE_COPIES_FOR_RATE = 2;
+
     private final ClusterImage now;
     private final PlanHead head;
     private final PlanReadings readings;
     private final Map<Integer, Integer> sending = new HashMap<>();
     private final Map<Integer, Integer> receiving = new HashMap<>();
+    private final Map<Integer, Integer> sendingLarge = new HashMap<>();
+    private final Map<Integer, Integer> receivingLarge = new HashMap<>();
     private final Map<Integer, Long> reservedBytes = new HashMap<>();
     private final Set<String> throttledTopics = new HashSet<>();
     private int active;
@@ -55,6 +63,17 @@ final class MoveSlots {
         }
         int sent = sending.getOrDefault(now.state(move.partition()).leader(), 0);
         return active < MAX_ACTIVE && (sent == 0 || sent + copies <= head.movesPerBroker());
+    }
+
+    static boolean isLarge(Move move) {
+        return move.bytes() > LARGE_BYTES;
+    }
+
+    /** Whether the move is large, and its leader and new replicas have too few large copies to use their rate. */
+    boolean usesIdleRate(Move move) {
+        return isLarge(move)
+                && sendingLarge.getOrDefault(now.state(move.partition()).leader(), 0) < LARGE_COPIES_FOR_RATE
+                && move.added().stream().allMatch(id -> receivingLarge.getOrDefault(id, 0) < LARGE_COPIES_FOR_RATE);
     }
 
     boolean mayThrottle(Move move) {
@@ -91,6 +110,10 @@ final class MoveSlots {
         move.added().without(state.isr()).stream().filter(now::isLive).forEach(id -> {
             sending.merge(state.leader(), 1, Integer::sum);
             receiving.merge(id, 1, Integer::sum);
+            if (isLarge(move)) {
+                sendingLarge.merge(state.leader(), 1, Integer::sum);
+                receivingLarge.merge(id, 1, Integer::sum);
+            }
             long copied = readings.logBytes(id, move.partition()).orElse(0L);
             reservedBytes.merge(id, Math.max(0, readings.bytesOf(move) - copied), Long::sum);
         });

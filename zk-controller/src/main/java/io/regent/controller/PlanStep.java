@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -76,7 +75,8 @@ final class PlanStep {
                     advance(index);
                 });
         if (head.command() == Command.RUN) {
-            endangeredFirst(pending).forEach(this::offer);
+            takeEndangered(pending).forEach(this::offer);
+            offerBySize(pending);
         }
         reassigner.finish();
         for (int index = settled.nextClearBit(0); index < moves.size(); index = settled.nextClearBit(index + 1)) {
@@ -118,15 +118,30 @@ final class PlanStep {
         }
     }
 
-    /** Those with the smallest ISR first, of the partitions that lack a replica; then all others in the order of the plan. */
-    private IntStream endangeredFirst(BitSet pending) {
+    /** Takes out the moves of the partitions that lack a replica, those with the smallest ISR first. */
+    private List<Integer> takeEndangered(BitSet pending) {
         List<Integer> endangered = pending.stream()
                 .filter(index -> isrSize(index) < moves.get(index).from().size())
                 .boxed()
                 .sorted(Comparator.comparingInt(this::isrSize))
                 .toList();
         endangered.forEach(pending::clear);
-        return IntStream.concat(endangered.stream().mapToInt(Integer::intValue), pending.stream());
+        return endangered;
+    }
+
+    /**
+     * A small move takes a few steps however little it copies, so a run of them would leave the rate unused. Each broker first gets the
+     * large moves that use its rate, and the small ones pass through its other slots meanwhile. Within a size, the plan's order holds.
+     */
+    private void offerBySize(BitSet pending) {
+        for (int index = pending.nextSetBit(0); index >= 0; index = pending.nextSetBit(index + 1)) {
+            if (slots.usesIdleRate(moves.get(index))) {
+                pending.clear(index);
+                offer(index);
+            }
+        }
+        pending.stream().filter(index -> !MoveSlots.isLarge(moves.get(index))).forEach(this::offer);
+        pending.stream().filter(index -> MoveSlots.isLarge(moves.get(index))).forEach(this::offer);
     }
 
     private int isrSize(int index) {

@@ -2,13 +2,12 @@ package io.regent.lab.drill.fault;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.node.KafkaClients;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.Producer;
@@ -24,16 +23,13 @@ record Ballast(KafkaClients clients, String topic) {
 
     private static final int RECORD_BYTES = 100_000;
 
-    /** Creates the topic with a replica of each partition on each of these brokers, and waits until all have its records. */
-    void create(Admin admin, List<Integer> brokers) {
-        Map<Integer, List<Integer>> assignment = new TreeMap<>();
-        for (int partition = 0; partition < PARTITIONS; partition++) {
-            List<Integer> replicas = new ArrayList<>(brokers);
-            Collections.rotate(replicas, partition);
-            assignment.put(partition, replicas);
-        }
-        KafkaClients.await(
-                admin.createTopics(List.of(new NewTopic(topic, assignment))).all(), "create the topic " + topic);
+    /** Creates the topic with its only replicas on this broker, and waits until that has its records. */
+    void create(Admin admin, int broker) {
+        Map<Integer, List<Integer>> assignment = IntStream.range(0, PARTITIONS)
+                .boxed()
+                .collect(Collectors.toMap(partition -> partition, partition -> List.of(broker)));
+        NewTopic single = new NewTopic(topic, assignment).configs(Map.of("min.insync.replicas", "1"));
+        KafkaClients.await(admin.createTopics(List.of(single)).all(), "create the topic " + topic);
         fill();
     }
 

@@ -13,8 +13,8 @@ import org.apache.kafka.clients.admin.Admin;
 /**
  * One round of {@link Drain}, from the ballast to the balanced cluster afterwards.
  *
- * <p>All brokers but one get the ballast, so that one receives all of it, whichever brokers lead. It is busy from the start of the plan
- * to its end, and its rate should be the given one. Run once, by the drill's thread.
+ * <p>Only the drained broker has the ballast. So it sends from the start of the plan to its end, even while a victim is down, and its
+ * rate should be the given one. Run once, by the drill's thread.
  */
 final class DrainRun {
     /** Half a minute for the ballast. */
@@ -36,24 +36,21 @@ final class DrainRun {
     private final ReplicaCommands commands;
     private final List<Integer> brokers;
     private final int drained;
-    private final int receiver;
 
     DrainRun(Scene scene, Admin admin) {
         this.scene = scene;
         this.admin = admin;
         this.commands = new ReplicaCommands(scene.cluster().nodes().directory(), scene.zooKeeperSession());
         this.brokers = scene.brokers().stream().map(BrokerAddress::id).toList();
-        List<Integer> others = brokers.stream()
+        this.drained = brokers.stream()
                 .filter(id -> id != scene.victim().id())
                 .toList()
-                .reversed();
-        this.drained = others.get(0);
-        this.receiver = others.get(1);
+                .getLast();
     }
 
     void run() {
         Ballast ballast = new Ballast(scene.cluster().clients(), scene.topic() + "-ballast");
-        ballast.create(admin, brokers.stream().filter(id -> id != receiver).toList());
+        ballast.create(admin, drained);
         DrainOutcome outcome;
         try (DrainWatch watch = new DrainWatch(admin, brokers)) {
             outcome = drain(watch);
@@ -107,7 +104,7 @@ final class DrainRun {
                 return kills;
             }
             if (KILL_AT_TENTHS.contains(tenth)) {
-                BrokerAddress controller = controllerOtherThanReceiver();
+                BrokerAddress controller = controllerOtherThanDrained();
                 scene.mark(
                         Stage.KILLED,
                         controller,
@@ -123,12 +120,12 @@ final class DrainRun {
         return kills;
     }
 
-    /** A dead receiver copies nothing, so the rate would depend on how fast a JVM starts. */
-    private BrokerAddress controllerOtherThanReceiver() {
-        for (int attempt = 0; attempt < MAX_HANDOVERS && scene.awaitController().id() == receiver; attempt++) {
+    /** A dead broker sends nothing, so the rate would depend on how fast a JVM starts. */
+    private BrokerAddress controllerOtherThanDrained() {
+        for (int attempt = 0; attempt < MAX_HANDOVERS && scene.awaitController().id() == drained; attempt++) {
             scene.mark(
                     Stage.FAULT,
-                    "broker " + receiver + " receives the copies, so it is not killed: /controller is deleted instead");
+                    "broker " + drained + " sends the copies, so it is not killed: /controller is deleted instead");
             ZooKeeperView.call(
                     "delete " + DeletedZnode.CONTROLLER,
                     () -> scene.zooKeeperSession().delete().forPath(DeletedZnode.CONTROLLER));

@@ -51,7 +51,7 @@ record Bounds(long copies, long bytes) {
     }
 
     /** For plans that leave no broker emptier than the emptiest here, and none fuller than the fullest. */
-    Bounds withBytesToReach(List<BrokerChange> live) {
+    Bounds withBytesToReach(List<BrokerChange> live, Slots slots) {
         LongSummaryStatistics after =
                 live.stream().mapToLong(change -> change.after().bytes()).summaryStatistics();
         long growth = after.getSum()
@@ -63,6 +63,10 @@ record Bounds(long copies, long bytes) {
         long excess = live.stream()
                 .mapToLong(change -> Math.max(0, change.before().bytes() - after.getMax()))
                 .sum();
-        return new Bounds(copies, Math.max(bytes, Math.max(lacking, excess + growth)));
+        long least = Math.max(bytes, Math.max(lacking, excess + growth));
+        long largest = IntStream.range(0, slots.partitionCount())
+                .mapToLong(slots::size)
+                .reduce(1, Math::max);
+        return new Bounds(Math.max(copies, Math.ceilDiv(least, largest)), least);
     }
 }

@@ -51,9 +51,7 @@ final class Chains {
         for (int[] chain = search(); chain.length > 0; chain = search()) {
             int gap = exchanges.load(chain[0]) - exchanges.load(chain[chain.length - 1]);
             int times = chain[0] == chain[chain.length - 1] ? Integer.MAX_VALUE : Math.max(1, gap / GAP_DIVISOR);
-            for (int i = 0; i < times && apply(chain); i++) {
-                hasImproved = true;
-            }
+            hasImproved |= repeat(chain, times);
         }
         return hasImproved;
     }
@@ -74,7 +72,9 @@ final class Chains {
             if (to == Slots.NONE) {
                 isDone[from] = true;
             } else {
-                hasImproved |= apply(new int[] {from, to});
+                // With this share of the gap, all brokers could give to the same one without overshooting.
+                int times = Math.max(1, (exchanges.load(from) - least) / brokers.length);
+                hasImproved |= repeat(new int[] {from, to}, times);
             }
         }
         return hasImproved;
@@ -90,6 +90,14 @@ final class Chains {
             }
         }
         return fullest;
+    }
+
+    private boolean repeat(int[] chain, int times) {
+        int applied = 0;
+        while (applied < times && apply(chain)) {
+            applied++;
+        }
+        return applied > 0;
     }
 
     /** Applies the whole chain or nothing. */

@@ -49,7 +49,7 @@ public final class Planner {
         List<BrokerChange> live =
                 IntStream.of(brokers.live()).mapToObj(outcome::change).toList();
         Bounds bounds = bySize
-                ? forced.withBytesToReach(live)
+                ? forced.withBytesToReach(live, slots)
                 : forced.withCopies(isFewest ? Bounds.copiedBy(slots).copies() : Bounds.copiesToReach(live), slots);
         return new Proposal(outcome.moves(), outcome.changesById(), bounds.copies(), bounds.bytes(), problems.toList());
     }

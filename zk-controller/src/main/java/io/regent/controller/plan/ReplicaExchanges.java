@@ -52,10 +52,15 @@ final class ReplicaExchanges implements Exchanges {
 
     /** What the move adds to the cost of the plan, or {@link #IMPOSSIBLE}. */
     int cost(int slot, int to) {
-        int partition = slots.partition(slot);
-        return slots.mayMove(slot, to) && !isDroppedForLag(partition, to)
-                ? price(partition, to) - price(partition, slots.holder(slot))
-                : IMPOSSIBLE;
+        return isAllowed(slot, to) ? addedPrice(slot, to) : IMPOSSIBLE;
+    }
+
+    private int addedPrice(int slot, int to) {
+        return price(slots.partition(slot), to) - price(slots.partition(slot), slots.holder(slot));
+    }
+
+    private boolean isAllowed(int slot, int to) {
+        return slots.mayMove(slot, to) && !isDroppedForLag(slots.partition(slot), to);
     }
 
     private boolean isDroppedForLag(int partition, int broker) {
@@ -104,7 +109,7 @@ final class ReplicaExchanges implements Exchanges {
             int score = 2 * (slots.topicCount(slot, from) - slots.topicCount(slot, to));
             if (score > bestScore) {
                 score -= slots.size(slots.partition(slot)) > largeBytes ? 1 : 0;
-                if (score > bestScore && cost(slot, to) <= cost) {
+                if (score > bestScore && addedPrice(slot, to) <= cost && isAllowed(slot, to)) {
                     best = slot;
                     bestScore = score;
                 }

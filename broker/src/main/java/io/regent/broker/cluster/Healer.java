@@ -19,6 +19,7 @@ import io.regent.metadata.HealingReport.Estimate;
 import io.regent.metadata.HealingReport.Verdict;
 import io.regent.metadata.Plan;
 import io.regent.metadata.ZnodeCopy;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -73,6 +74,11 @@ public final class Healer implements AutoCloseable {
 
     private int term = -1;
 
+    /** Weak, so that a node that resigns does not keep its image. */
+    private WeakReference<ClusterImage> examined = new WeakReference<>(ClusterImage.EMPTY);
+
+    private Damage lastDamage = Damage.of(ClusterImage.EMPTY);
+
     /** Whether the stored report of this term is known to list no dead broker. */
     private boolean isIdle;
 
@@ -122,7 +128,7 @@ public final class Healer implements AutoCloseable {
             planned = Optional.empty();
             sincePlanning.reset().start();
         }
-        Damage damage = Damage.of(image);
+        Damage damage = damage(image);
         if (isIdle && damage.dead().isEmpty()) {
             return;
         }
@@ -131,6 +137,16 @@ public final class Healer implements AutoCloseable {
         if (read.operations().unreadable().isEmpty() && isStillActive()) {
             isIdle = act(image, damage, read) && damage.dead().isEmpty();
         }
+    }
+
+    /** A broker may stay dead for months, so an image is examined only once. */
+    @SuppressWarnings("ReferenceEquality") // Comparing two images costs more than examining one.
+    private Damage damage(ClusterImage image) {
+        if (examined.get() != image) {
+            examined = new WeakReference<>(image);
+            lastDamage = Damage.of(image);
+        }
+        return lastDamage;
     }
 
     private boolean isStillActive() {
@@ -206,13 +222,8 @@ public final class Healer implements AutoCloseable {
     private boolean startPlan(Read read, HealingReport report, Inputs inputs, Proposal proposal)
             throws InterruptedException, ExecutionException {
         planned = Optional.empty();
-        // Planning takes time, in which brokers may return or die.
-        if (!isStillActive()
-                || !node.status()
-                        .image()
-                        .brokers()
-                        .keySet()
-                        .equals(inputs.damage().live())) {
+        // Planning takes time, in which brokers may return or die, and replicas may move.
+        if (!isStillActive() || !damage(node.status().image()).equals(inputs.damage())) {
             return false;
         }
         Plan plan = HealingPlans.plan(proposal, inputs.brokers(), settings, report.checkedMs());

@@ -13,6 +13,12 @@ final class ReplicaExchanges implements Exchanges {
     /** How many of a broker's replicas are compared for one move. More even out topics a little better, and take longer. */
     private static final int SAMPLE = 64;
 
+    /** The sample once {@link #fullSamplesLeft} is used up. It bounds the time of plans that move much of a cluster. */
+    private static final int SMALL_SAMPLE = 8;
+
+    /** The full sample is taken for one in this many replicas: enough for a tenth more brokers. */
+    private static final int FULL_SAMPLE_DIVISOR = 8;
+
     /** A prime above any number of slots: stepping by it visits each of a broker's slots once, with the topics mixed. */
     private static final long STRIDE = Integer.MAX_VALUE;
 
@@ -22,12 +28,14 @@ final class ReplicaExchanges implements Exchanges {
     private final BitSet shrinking = new BitSet();
     private final int[] cursors;
     private final long largeBytes;
+    private int fullSamplesLeft;
 
     ReplicaExchanges(Slots slots, List<Layout.Partition> partitions) {
         this.slots = slots;
         this.partitions = partitions;
         destinations = new Destinations(slots);
         cursors = new int[slots.brokers.count()];
+        fullSamplesLeft = slots.slotCount() / FULL_SAMPLE_DIVISOR;
         long total = 0;
         for (int p = 0; p < slots.partitionCount(); p++) {
             total += slots.size(p);
@@ -99,11 +107,12 @@ final class ReplicaExchanges implements Exchanges {
         if (count == 0) {
             return Slots.NONE;
         }
+        int sample = fullSamplesLeft-- > 0 ? SAMPLE : SMALL_SAMPLE;
         int step = (int) (STRIDE % count);
         int place = cursors[from] % count;
         int best = Slots.NONE;
         int bestScore = Integer.MIN_VALUE;
-        for (int i = 0; i < count && (i < SAMPLE || best == Slots.NONE); i++) {
+        for (int i = 0; i < count && (i < sample || best == Slots.NONE); i++) {
             place += place + step < count ? step : step - count;
             int slot = slots.movable(from, place);
             int score = 2 * (slots.topicCount(slot, from) - slots.topicCount(slot, to));

@@ -19,9 +19,6 @@ final class SizeBalance {
     /** How many of a broker's replicas are compared for one move, unless none of them can move. */
     private static final int SAMPLE = 64;
 
-    /** As in {@link ReplicaExchanges}. */
-    private static final long STRIDE = Integer.MAX_VALUE;
-
     private final Slots slots;
     private final int[] live;
     private final Destinations destinations;
@@ -128,7 +125,7 @@ final class SizeBalance {
         int best = Slots.NONE;
         long bestScore = Long.MIN_VALUE;
         for (int i = 0; i < count && (i < SAMPLE || best == Slots.NONE); i++) {
-            cursors[from] = (int) ((cursors[from] + STRIDE) % count);
+            cursors[from] = cursors[from] + 1 < count ? cursors[from] + 1 : 0;
             int slot = slots.movable(from, cursors[from]);
             long size = size(slot);
             if (size > 0 && size <= limit) {

@@ -1,9 +1,11 @@
 package io.regent.controller.sim;
 
 import io.regent.metadata.PartitionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -29,15 +31,31 @@ final class FinalRecovery {
     /** Waits until the cluster has recovered. Returns what has not recovered in time; empty if all has. */
     static String await(SimWorld world) {
         FinalRecovery healing = new FinalRecovery(world);
-        String unfinished = healing.await(() -> {});
+        String unfinished = healing.await(() -> {}, () -> true);
         if (unfinished.isEmpty() && !healing.needOperator().isEmpty()) {
             world.trace().add("an operator repairs nodes " + healing.needOperator());
-            unfinished = healing.await(healing::help);
+            unfinished = healing.await(healing::help, () -> true);
         }
         return unfinished;
     }
 
-    private String await(Runnable help) {
+    /** Waits until an open plan has ended, and the cluster is at rest again. Returns the same as {@link #await(SimWorld)}. */
+    static String awaitEndOfPlan(SimWorld world, Runnable unblock) {
+        if (world.storedPlan().open().isEmpty()) {
+            return "";
+        }
+        world.counters().count(PlanEvent.PLAN_WAITS_WITH_REASON);
+        world.trace().add("an operator resumes the plan and removes all marks");
+        FinalRecovery healing = new FinalRecovery(world);
+        return healing.await(
+                () -> {
+                    healing.help();
+                    unblock.run();
+                },
+                () -> world.storedPlan().open().isEmpty());
+    }
+
+    private String await(Runnable help, BooleanSupplier isPlanSettled) {
         List<String> unfinished = List.of("nothing was checked");
         int looks = 0;
         int term = 0;
@@ -45,7 +63,11 @@ final class FinalRecovery {
             help.run();
             world.nodes().values().forEach(FinalRecovery::goOn);
             world.pass(LOOK_MS);
-            unfinished = Convergence.unfinished(world, needOperator());
+            unfinished = new ArrayList<>(Convergence.unfinished(world, needOperator()));
+            unfinished.addAll(PlanConvergence.unfinished(world, needOperator()));
+            if (!isPlanSettled.getAsBoolean()) {
+                unfinished.add("the plan does not end: " + world.storedPlan().status());
+            }
             boolean sameTerm = term == world.safetyChecks().controllerEpoch();
             looks = unfinished.isEmpty() ? (sameTerm ? looks + 1 : 1) : 0;
             term = world.safetyChecks().controllerEpoch();

@@ -37,12 +37,14 @@ final class RandomEvents {
     private final SimClock clock;
     private final RandomTargets targets;
     private final ManualZnodeWrites manualWrites;
+    private final RandomOperators operators;
 
     RandomEvents(SimWorld world) {
         this.world = world;
         this.clock = world.clock();
         this.targets = new RandomTargets(world);
         this.manualWrites = new ManualZnodeWrites(world, targets);
+        this.operators = new RandomOperators(world, targets);
     }
 
     /** Causes one random event, and lets some time pass. */
@@ -78,6 +80,9 @@ final class RandomEvents {
         if (clock.oneIn(12)) {
             manualWrites.happen();
         }
+        if (clock.oneIn(3)) {
+            operators.happen();
+        }
         restart();
         world.pass(clock.oneIn(5) ? clock.chance(4_000) : clock.chance(250));
     }
@@ -85,6 +90,10 @@ final class RandomEvents {
     /** Repairs the znodes that were overwritten with garbage. */
     void repair() {
         manualWrites.repairAll();
+    }
+
+    void unblockPlan() {
+        operators.unblock();
     }
 
     private void rareEvent() {

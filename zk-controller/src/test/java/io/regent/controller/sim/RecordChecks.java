@@ -20,7 +20,7 @@ import org.apache.kafka.common.Uuid;
 final class RecordChecks {
 
     /** The longest time for which a controller may not have seen that a broker is back: it may be paused, or without ZooKeeper. */
-    private static final long UNSEEN_MS = 30_000;
+    static final long UNSEEN_MS = 30_000;
 
     private final SimWorld world;
     private final SafetyChecks znodes;

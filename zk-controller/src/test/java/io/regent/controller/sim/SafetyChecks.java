@@ -8,7 +8,10 @@ import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
+import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.metadata.znode.PlanProgressZnode;
+import io.regent.metadata.znode.ThrottlesZnode;
 import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -298,7 +301,13 @@ final class SafetyChecks {
     }
 
     private static boolean isGuarded(String path) {
-        return path.startsWith(TOPICS) || path.startsWith("/admin/") || path.startsWith("/config/topics/");
+        return path.startsWith(TOPICS)
+                || path.startsWith("/admin/")
+                || path.startsWith("/config/topics/")
+                || path.startsWith("/config/brokers/")
+                || path.equals(PlanProgressZnode.PATH)
+                || path.equals(FormerOrdersZnode.PATH)
+                || path.equals(ThrottlesZnode.PATH);
     }
 
     private void epoch(SimZooKeeper.Txn txn, SimTree.Change change) {
@@ -392,8 +401,16 @@ final class SafetyChecks {
     private void assignmentChanged(PartitionId partition, Assignment before, Assignment after) {
         boolean same = after.target().equals(before.target());
         boolean requested = requestedTargets.getOrDefault(partition, Set.of()).contains(after.target());
-        boolean back = cancelled.contains(partition) && after.target().equals(before.origin());
-        check(same || requested || back, "{} is reassigned from {} to {} without a request", partition, before, after);
+        boolean back = cancelled.contains(partition) && after.target().hasSameIds(before.origin());
+        // MoveChecks decides about a partition that has no state yet, since it may have been created on a drained
+        // broker.
+        boolean isNew = !states.containsKey(partition);
+        check(
+                same || requested || back || isNew,
+                "{} is reassigned from {} to {} without a request",
+                partition,
+                before,
+                after);
     }
 
     private void stateChanged(PartitionId partition, SimTree.Change change, boolean byHand) throws BadZnodeException {

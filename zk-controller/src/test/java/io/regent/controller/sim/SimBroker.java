@@ -5,6 +5,7 @@ import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,6 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrPartitionState;
 import org.apache.kafka.common.message.LeaderAndIsrResponseData;
 import org.apache.kafka.common.message.LeaderAndIsrResponseData.LeaderAndIsrPartitionError;
@@ -27,6 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractControlRequest;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.LeaderAndIsrResponse;
 import org.apache.kafka.common.requests.StopReplicaRequest;
@@ -147,6 +154,9 @@ final class SimBroker {
     }
 
     AbstractResponse handle(AbstractRequest request) {
+        if (request instanceof DescribeLogDirsRequest) {
+            return logDirs();
+        }
         AbstractControlRequest control = (AbstractControlRequest) request;
         Errors error = Errors.NONE;
         if (control.brokerEpoch() >= 0 && control.brokerEpoch() < node.brokerEpoch()) {
@@ -163,6 +173,19 @@ final class SimBroker {
             case UpdateMetadataRequest typed -> updateMetadata(typed, error);
             default -> throw new IllegalArgumentException(request.toString());
         };
+    }
+
+    /** Each record counts as one byte. The size of the volume is not reported, as before Kafka 3.3. */
+    private DescribeLogDirsResponse logDirs() {
+        DescribeLogDirsResult directory = new DescribeLogDirsResult();
+        replicas.forEach((partition, replica) -> directory
+                .topics()
+                .add(new DescribeLogDirsTopic()
+                        .setName(partition.topic())
+                        .setPartitions(List.of(new DescribeLogDirsPartition()
+                                .setPartitionIndex(partition.partition())
+                                .setPartitionSize(replica.log.records().size())))));
+        return new DescribeLogDirsResponse(new DescribeLogDirsResponseData().setResults(List.of(directory)));
     }
 
     private LeaderAndIsrResponse leaderAndIsr(LeaderAndIsrRequest request, Errors error) {

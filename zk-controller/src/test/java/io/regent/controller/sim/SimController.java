@@ -128,6 +128,9 @@ final class SimController {
             world.violate("node " + node.id() + " made an invalid decision");
         }
         world.counters().turned(node);
+        if (node.isActiveController()) {
+            world.moveChecks().turned(loop.status().image());
+        }
         if (more) {
             wakeUp();
         }

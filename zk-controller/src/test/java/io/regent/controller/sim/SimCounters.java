@@ -1,5 +1,8 @@
 package io.regent.controller.sim;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
@@ -11,6 +14,7 @@ final class SimCounters {
     private static final String BROKERS = BrokerZnode.PARENT + "/";
 
     private final SimWorld world;
+    private final Multiset<PlanEvent> planEvents = EnumMultiset.create(PlanEvent.class);
     private Counts counts = Counts.NONE;
     private long winner;
     private long readBefore;
@@ -60,6 +64,20 @@ final class SimCounters {
 
     Counts counts() {
         return counts.plus(new Counts(0, 0, 0, 0, 0, 0, 0, world.zooKeeper().keptSessions()));
+    }
+
+    Multiset<PlanEvent> planEvents() {
+        return ImmutableMultiset.copyOf(planEvents);
+    }
+
+    void count(PlanEvent event) {
+        planEvents.add(event);
+    }
+
+    void countIf(boolean happened, PlanEvent event) {
+        if (happened) {
+            count(event);
+        }
     }
 
     void hungWasFound() {

@@ -32,6 +32,9 @@ final class SimWorld implements AutoCloseable {
     private static final int SHORTEST_SILENCE_MS = 500;
     private static final int LONGEST_SILENCE_MS = 3_000;
 
+    /** After how many fetches, on average, the copy for a move is complete, so that failures meet running moves. */
+    private static final int FETCHES_PER_COPY = 5;
+
     /** At least this many nodes can be elected, so that one can replace the other. */
     private static final long MIN_CONTROLLER_NODES = 2;
 
@@ -46,9 +49,14 @@ final class SimWorld implements AutoCloseable {
     private final int minIsr;
     private final SimCounters counters = new SimCounters(this);
     private final SimHeartbeats heartbeats;
+    private final OpenRequests openRequests = new OpenRequests(this);
+    private final StoredPlan storedPlan = new StoredPlan(this);
+    private final ThrottleChecks throttleChecks = new ThrottleChecks(this);
+    private final MoveChecks moveChecks;
     private final boolean uncleanAllowed;
     private final long silenceTimeoutMs;
     private final SortedMap<Integer, SimNode> nodes = new TreeMap<>();
+
     private int records;
     private long topicIds;
     private String violation = "";
@@ -71,12 +79,16 @@ final class SimWorld implements AutoCloseable {
         this.brokerSafetyChecks = new BrokerSafetyChecks(safetyChecks, clock, this::violate);
         this.zooKeeper = new SimZooKeeper(clock);
         this.recordChecks = new RecordChecks(this);
+        this.moveChecks = new MoveChecks(this);
         this.network = new SimNetwork(clock);
         zooKeeper.observe(this::traceTxn);
         zooKeeper.observe(safetyChecks::agreed);
         zooKeeper.observe(this::noteRegistrations);
         zooKeeper.observe(recordChecks::agreed);
         zooKeeper.observe(counters::agreed);
+        zooKeeper.observe(throttleChecks::agreed);
+        zooKeeper.observe(moveChecks::agreed);
+        zooKeeper.observe(storedPlan::agreed);
         makeRoots();
         addNodes(3 + clock.chance(3));
         this.heartbeats = new SimHeartbeats(this);
@@ -164,6 +176,22 @@ final class SimWorld implements AutoCloseable {
     /** The static {@code min.insync.replicas} of all brokers. */
     int minIsr() {
         return minIsr;
+    }
+
+    OpenRequests openRequests() {
+        return openRequests;
+    }
+
+    StoredPlan storedPlan() {
+        return storedPlan;
+    }
+
+    ThrottleChecks throttleChecks() {
+        return throttleChecks;
+    }
+
+    MoveChecks moveChecks() {
+        return moveChecks;
     }
 
     SimCounters counters() {
@@ -262,7 +290,8 @@ final class SimWorld implements AutoCloseable {
                 && !following.stopped
                 && following.topicId.equals(led.topicId)
                 && following.leader == leader.id()
-                && following.leaderEpoch == led.leaderEpoch;
+                && following.leaderEpoch == led.leaderEpoch
+                && (!moveChecks.isCopying(partition, follower) || clock.oneIn(FETCHES_PER_COPY));
         if (follows) {
             following.log.follow(led.log);
         }
@@ -301,7 +330,11 @@ final class SimWorld implements AutoCloseable {
     /** A client sends a request to a node. */
     void requestFromClient(int controller, Event.Request request) {
         trace.add("a client sends to node " + controller + ": " + request);
-        send(Optional.empty(), controller, request, answer -> trace.add("the client's response: " + answer));
+        Consumer<Boolean> ended = openRequests.sent(nodes.get(controller), request);
+        send(Optional.empty(), controller, request, answer -> {
+            trace.add("the client's response: " + answer);
+            ended.accept(answer.isPresent());
+        });
     }
 
     private void send(
@@ -362,7 +395,15 @@ final class SimWorld implements AutoCloseable {
         network.setLossy(false);
         zooKeeper.recover();
         zooKeeper.servers().forEach(server -> server.lagBy(0));
-        String unfinished = FinalRecovery.await(this);
+        check(FinalRecovery.await(this));
+    }
+
+    /** After {@link #heal}: an operator removes what an open plan waits for, and it must end. */
+    void finishPlan(Runnable unblock) {
+        check(FinalRecovery.awaitEndOfPlan(this, unblock));
+    }
+
+    private void check(String unfinished) {
         if (!unfinished.isEmpty()) {
             violate(unfinished);
             throw new Violation(this);

@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import com.google.common.collect.Multiset;
 import java.util.List;
 
 /**
@@ -18,6 +19,7 @@ final class Simulation {
      * @param events how many tasks ran
      * @param virtualMs how much virtual time passed
      * @param counts how many failures and takeovers there were
+     * @param planEvents what happened to plans and marks
      * @param trace the last trace lines, if a trace was requested
      * @param digest a hash of the whole trace, if a trace was requested
      */
@@ -27,6 +29,7 @@ final class Simulation {
             long events,
             long virtualMs,
             SimCounters.Counts counts,
+            Multiset<PlanEvent> planEvents,
             List<String> trace,
             int digest) {
         boolean isWell() {
@@ -40,6 +43,7 @@ final class Simulation {
         try (SimWorld world = new SimWorld(seed, traced)) {
             String violation = "";
             try {
+
                 world.pass(3_000);
                 RandomEvents mischief = new RandomEvents(world);
                 for (int i = 0; i < EVENTS; i++) {
@@ -47,6 +51,7 @@ final class Simulation {
                 }
                 mischief.repair();
                 world.heal();
+                world.finishPlan(mischief::unblockPlan);
             } catch (SimWorld.Violation e) {
                 violation = e.getMessage();
             }
@@ -56,6 +61,7 @@ final class Simulation {
                     world.clock().events(),
                     world.clock().nowMs(),
                     world.counters().counts(),
+                    world.counters().planEvents(),
                     world.trace().lines(),
                     world.trace().digest());
         }

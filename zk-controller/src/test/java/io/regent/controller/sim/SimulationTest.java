@@ -2,6 +2,8 @@ package io.regent.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +58,9 @@ class SimulationTest {
                 .map(Simulation.Result::counts)
                 .reduce(SimCounters.Counts.NONE, SimCounters.Counts::plus);
         LOG.warn("Simulated {} seeds from {} on, {} events: {}", count, first, events, counts);
+        Multiset<PlanEvent> planEvents = EnumMultiset.create(PlanEvent.class);
+        results.forEach(result -> planEvents.addAll(result.planEvents()));
+        LOG.warn("Plans and marks: {}", planEvents);
         List<Simulation.Result> failed =
                 results.stream().filter(result -> !result.isWell()).toList();
         if (!failed.isEmpty()) {
@@ -68,6 +73,7 @@ class SimulationTest {
             // The seeds must reach these rare situations.
             assertThat(counts.silent()).as(counts.toString()).isPositive();
             assertThat(counts.kept()).as(counts.toString()).isPositive();
+            assertThat(planEvents.elementSet()).containsExactly(PlanEvent.values());
         }
     }
 

@@ -182,7 +182,7 @@ final class PlanStep {
                 builder.warnOfPartition("plan " + head.id() + " skips the move of " + move.partition() + " to "
                         + move.to() + ": " + reason);
             }
-            case MoveState.Running running when head.command() == Command.CANCEL -> revert(index);
+            case MoveState.Running running when head.command() == Command.CANCEL && !hasArrived(move) -> revert(index);
             case MoveState.Running(Optional<String> obstacle) -> keepRunning(index, obstacle);
             case MoveState.Blocked(String reason) -> report.waiting(move, reason);
             case MoveState.Ready ready ->
@@ -212,13 +212,18 @@ final class PlanStep {
         report.running(moves.get(index), obstacle);
     }
 
-    /** A move that has arrived, and only waits for its old replicas to stop, stays. */
+    /**
+     * Whether the move only waits for its old replicas to stop, so that it stays. A new term finds these as replicas to remove; to cancel
+     * that would keep both the old and the new ones.
+     */
+    private boolean hasArrived(Move move) {
+        Assignment assignment = now.assignment(move.partition());
+        return !assignment.isReassigning()
+                || (assignment.adding().isEmpty() && !assignment.replicas().hasSameIds(move.from()));
+    }
+
     private void revert(int index) {
         PartitionId partition = moves.get(index).partition();
-        if (!now.assignment(partition).isReassigning()) {
-            keepRunning(index, Optional.empty());
-            return;
-        }
         Optional<String> obstacle = whyNotRevert(partition)
                 .or(() -> Optional.of(reassigner.alter(partition, Optional.empty()))
                         .filter(outcome -> !outcome.isOk())

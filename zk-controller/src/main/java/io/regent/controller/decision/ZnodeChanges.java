@@ -4,6 +4,7 @@ import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanProgress;
@@ -202,11 +203,26 @@ public final class ZnodeChanges {
         return false;
     }
 
-    /** The former orders of replicas. They go before the reassignments that they belong to. */
+    /** New former orders of replicas go before the reassignments that they belong to. */
     static List<Write> ofFormerOrders(ClusterDelta delta) {
-        SortedMap<PartitionId, Replicas> orders = delta.after().operations().formerOrders();
-        if (!delta.after().storesClaims()
-                || orders.equals(delta.before().operations().formerOrders())) {
+        return ofFormerOrders(delta, delta.before().operations().formerOrders(), allFormerOrders(delta));
+    }
+
+    /** An order is dropped only after its cancellation is durable, since the next term may have to repeat that. */
+    private static SortedMap<PartitionId, Replicas> allFormerOrders(ClusterDelta delta) {
+        SortedMap<PartitionId, Replicas> before = delta.before().operations().formerOrders();
+        SortedMap<PartitionId, Replicas> after = delta.after().operations().formerOrders();
+        if (before.equals(after)) {
+            return after;
+        }
+        SortedMap<PartitionId, Replicas> all = new TreeMap<>(before);
+        all.putAll(after);
+        return all;
+    }
+
+    private static List<Write> ofFormerOrders(
+            ClusterDelta delta, SortedMap<PartitionId, Replicas> stored, SortedMap<PartitionId, Replicas> orders) {
+        if (!delta.after().storesClaims() || orders.equals(stored)) {
             return List.of();
         }
         return List.of(
@@ -220,14 +236,22 @@ public final class ZnodeChanges {
      * name a move as throttled or begun that is not.
      */
     static List<Write> ofPlan(Decision decision) {
-        List<Write> writes = new ArrayList<>();
+        Operations operations = decision.image().operations();
+        List<Write> writes = new ArrayList<>(
+                ofFormerOrders(decision.delta(), allFormerOrders(decision.delta()), operations.formerOrders()));
         decision.followUps().throttles().ifPresent(wanted -> writes.add(new Write.SetThrottles(wanted)));
-        PlanProgress progress = decision.image().operations().progress();
-        if (!progress.equals(decision.delta().before().operations().progress())) {
+        PlanProgress progress = operations.progress();
+        boolean hasChanged =
+                !progress.equals(decision.delta().before().operations().progress());
+        if (hasChanged) {
             writes.add(new Write.Put(PlanProgressZnode.PATH, PlanProgressZnode.encode(progress)));
-            if (progress.status().phase().hasEnded()) {
-                writes.add(new Write.DeleteTree(PlanZnodes.chunksPath(progress.planId())));
-            }
+        }
+        // The last term may have ended between these two writes.
+        if (hasChanged || decision.beginsTerm()) {
+            operations
+                    .head()
+                    .filter(progress::hasEnded)
+                    .ifPresent(head -> writes.add(new Write.DeleteTree(PlanZnodes.chunksPath(head.id()))));
         }
         return writes;
     }

@@ -8,6 +8,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.StartupException;
+import io.regent.controller.zk.client.Curators;
+import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.testing.Browser;
 import io.regent.testing.Programs;
 import io.regent.testing.Tables;
@@ -25,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.test.TestingServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -228,6 +233,32 @@ class WatchedClusterIT {
                     .atMost(SOON)
                     .untilAsserted(
                             () -> assertThat(BROKER_PROCESSES).allSatisfy(broker -> showsOpen(broker, List.of())));
+        }
+    }
+
+    @Test
+    void everyNodeShowsAMarkInItsJsonAndItsMetrics() throws Exception {
+        try (CuratorFramework client =
+                Curators.connect(zooKeeper.getConnectString(), 30_000, 30_000, ZkSecurity.NONE)) {
+            client.create()
+                    .forPath(BrokerMarksZnode.PATH, BrokerMarksZnode.encode(BrokerMarks.NONE.withDrained(Set.of(2))));
+            try {
+                Awaitility.await()
+                        .atMost(SOON)
+                        .untilAsserted(() -> assertThat(BROKER_PROCESSES).allSatisfy(broker -> {
+                            JsonNode json = cluster(broker);
+                            assertThat(json.at("/brokers").findValuesAsText("drained"))
+                                    .containsExactly("false", "true", "false");
+                            assertThat(json.at("/plan/state").asText()).isEqualTo("none");
+                            assertThat(json.at("/healing/current").asBoolean()).isTrue();
+                            assertThat(broker.get("metrics").body().lines())
+                                    .contains(
+                                            "kafka_controller_operations_drainedbrokers 1.0",
+                                            "kafka_controller_operations_healingcopies 0.0");
+                        }));
+            } finally {
+                client.setData().forPath(BrokerMarksZnode.PATH, BrokerMarksZnode.encode(BrokerMarks.NONE));
+            }
         }
     }
 

@@ -34,9 +34,11 @@ record Ballast(KafkaClients clients, String topic) {
     }
 
     private void fill() {
+        // If a new leader refuses the first batch and accepts the second, an idempotent producer retries the first
+        // forever.
+        Map<String, ?> settings = Map.of("client.id", "regent-drill", "enable.idempotence", false);
         AtomicReference<Exception> failure = new AtomicReference<>();
-        try (Producer<byte[], byte[]> producer =
-                clients.producer(Map.of("client.id", "regent-drill", "acks", "all"), new ByteArraySerializer())) {
+        try (Producer<byte[], byte[]> producer = clients.producer(settings, new ByteArraySerializer())) {
             byte[] value = new byte[RECORD_BYTES];
             // Random, so that the size holds on brokers that compress.
             ThreadLocalRandom.current().nextBytes(value);

@@ -85,7 +85,12 @@ class PlansOverKafkaIT {
     void startControllers() {
         CONTROLLERS.values().forEach(ControllerNode::launch);
         try (ZooKeeperView zooKeeper = cluster.zooKeeper()) {
-            await("both controllers").until(() -> zooKeeper.brokers().containsAll(CONTROLLERS.keySet()));
+            await("both controllers")
+                    .until(() -> zooKeeper
+                                    .client()
+                                    .getChildren("/regent/controllers", false)
+                                    .size()
+                            == CONTROLLERS.size());
         }
         awaitRegentController();
     }

@@ -92,7 +92,8 @@ final class MoveSlots {
                     + readings.shrunk().get());
         }
         return move.added().stream()
-                .filter(id -> move.bytes() > Math.max(0, readings.roomBytes(id) - reservedBytes.getOrDefault(id, 0L)))
+                .filter(id -> readings.bytesOf(move)
+                        > Math.max(0, readings.roomBytes(id) - reservedBytes.getOrDefault(id, 0L)))
                 .mapToObj(id -> "it would leave less than " + BrokerDisks.RESERVE_PERCENT + " % of a disk of broker "
                         + id + " free")
                 .findFirst();

@@ -14,14 +14,12 @@ import io.regent.metadata.PlanStatus.Waiting;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /** Collects what one step of a plan finds into its {@link PlanStatus}. Used by one thread, for one step. */
@@ -46,7 +44,7 @@ final class PlanStatusBuilder {
     private final Map<String, Waiting> waiting = new TreeMap<>();
 
     /** What each broker of the unsettled copies has yet to receive. */
-    private final Map<Integer, Long> bytesLeft = new HashMap<>();
+    private final BrokerSums bytesLeft = new BrokerSums();
 
     PlanStatusBuilder(ClusterImage now, PlanHead head, PlanReadings readings, PlanStatus last) {
         this.now = now;
@@ -76,6 +74,9 @@ final class PlanStatusBuilder {
         long copied =
                 move.added().stream().mapToLong(id -> bytesCopied(move, id)).sum();
         bytesCopied += copied;
+        // Corrects the planned size, which counts for each unsettled move.
+        move.added().stream()
+                .forEach(id -> bytesLeft.add(id, readings.bytesOf(move) - bytesCopied(move, id) - move.bytes()));
         running.add(new Running(
                 partition,
                 move.from(),
@@ -105,32 +106,34 @@ final class PlanStatusBuilder {
     }
 
     void waiting(Move move, String reason) {
-        waiting.merge(
-                reason,
-                new Waiting(reason, 1, move.partition()),
-                (first, next) -> new Waiting(reason, first.moves() + 1, first.example()));
+        waiting(move, reason, 1);
     }
 
-    /** Called for each move that is neither done nor skipped. */
-    void unsettled(Move move, boolean isRunning) {
-        if (move.from().containsAll(move.to())) {
-            return;
-        }
-        for (int i = 0; i < move.from().size(); i++) {
-            bytesLeft.putIfAbsent(move.from().get(i), 0L);
-        }
+    void waiting(Move example, String reason, int moves) {
+        waiting.merge(
+                reason,
+                new Waiting(reason, moves, example.partition()),
+                (first, next) -> new Waiting(reason, first.moves() + moves, first.example()));
+    }
+
+    /** Called for each move that is neither done nor skipped, so it allocates nothing. */
+    void unsettled(Move move) {
+        boolean copies = false;
         for (int i = 0; i < move.to().size(); i++) {
             int id = move.to().get(i);
             if (!move.from().contains(id)) {
-                bytesLeft.merge(
-                        id, isRunning ? readings.bytesOf(move) - bytesCopied(move, id) : move.bytes(), Long::sum);
+                copies = true;
+                bytesLeft.add(id, move.bytes());
             }
+        }
+        for (int i = 0; copies && i < move.from().size(); i++) {
+            bytesLeft.add(move.from().get(i), 0);
         }
     }
 
     /** The brokers that may send or receive for an unsettled move. */
     Set<Integer> copyingBrokers() {
-        return new TreeSet<>(bytesLeft.keySet());
+        return bytesLeft.toMap().keySet();
     }
 
     PlanStatus status(Phase phase) {
@@ -148,7 +151,8 @@ final class PlanStatusBuilder {
     }
 
     private Transfer transfer(Phase phase) {
-        long left = bytesLeft.values().stream().mapToLong(Long::longValue).sum();
+        long left =
+                bytesLeft.toMap().values().stream().mapToLong(Long::longValue).sum();
         long bytesDone = bytesSettled + bytesCopied;
         long rate = phase.hasEnded() ? 0 : readings.bytesPerSecond();
         boolean advances = phase == Phase.RUNNING
@@ -163,8 +167,10 @@ final class PlanStatusBuilder {
 
     /** By the measured rate; but the broker with most to receive is no faster than the limit, even when it is the only one left. */
     private OptionalLong secondsLeft(long left, long measured) {
-        long busiest =
-                bytesLeft.values().stream().mapToLong(Long::longValue).max().orElse(0);
+        long busiest = bytesLeft.toMap().values().stream()
+                .mapToLong(Long::longValue)
+                .max()
+                .orElse(0);
         LongStream byLimit = head.bytesPerSecond().stream().map(limit -> Math.ceilDiv(busiest, limit));
         LongStream byMeasured = LongStream.of(measured).filter(rate -> rate > 0).map(rate -> Math.ceilDiv(left, rate));
         return LongStream.concat(byLimit, byMeasured).max();

@@ -32,11 +32,15 @@ final class PlanStep {
     /** The most moves without a copy that begin in one step. Each raises a leader epoch. */
     private static final int MAX_WITHOUT_COPY = Elections.PORTION;
 
+    /** The most waiting moves that a step examines, of the endangered ones and of the others each, so that a failover need not wait for it. */
+    static final int MAX_EXAMINED = 2_000;
+
     private final DecisionBuilder builder;
     private final ClusterImage now;
     private final PlanHead head;
     private final List<Move> moves;
     private final PlanReadings readings;
+    private final long number;
     private final PlanProgress last;
     private final Reassigner reassigner;
     private final MoveSlots slots;
@@ -57,6 +61,7 @@ final class PlanStep {
         this.head = head;
         this.moves = due.moves();
         this.readings = due.readings();
+        this.number = due.number();
         this.last = now.operations().progress().of(head);
         this.reassigner = new Reassigner(builder, new PartitionStateDecider(builder, settings), now);
         this.slots = new MoveSlots(now, head, readings);
@@ -75,12 +80,11 @@ final class PlanStep {
                     advance(index);
                 });
         if (head.command() == Command.RUN) {
-            takeEndangered(pending).forEach(this::offer);
-            offerBySize(pending);
+            offerEndangeredFirst(pending);
         }
         reassigner.finish();
         for (int index = settled.nextClearBit(0); index < moves.size(); index = settled.nextClearBit(index + 1)) {
-            report.unsettled(moves.get(index), started.contains(index));
+            report.unsettled(moves.get(index));
         }
         Phase phase = isIdle() && settled.cardinality() == moves.size() && electPreferredLeaders() == 0
                 ? Phase.FINISHED
@@ -118,15 +122,36 @@ final class PlanStep {
         }
     }
 
-    /** Takes out the moves of the partitions that lack a replica, those with the smallest ISR first. */
-    private List<Integer> takeEndangered(BitSet pending) {
-        List<Integer> endangered = pending.stream()
-                .filter(index -> isrSize(index) < moves.get(index).from().size())
+    /** Those with the smallest ISR first, of the partitions that lack a replica; then all others. */
+    private void offerEndangeredFirst(BitSet pending) {
+        BitSet endangered = new BitSet();
+        for (int index = pending.nextSetBit(0); index >= 0; index = pending.nextSetBit(index + 1)) {
+            if (isrSize(index) < moves.get(index).from().size()) {
+                endangered.set(index);
+            }
+        }
+        pending.andNot(endangered);
+        examined(endangered).stream()
                 .boxed()
                 .sorted(Comparator.comparingInt(this::isrSize))
-                .toList();
-        endangered.forEach(pending::clear);
-        return endangered;
+                .forEach(this::offer);
+        offerBySize(examined(pending));
+    }
+
+    /** All of these moves, or of too many a part that differs from step to step, so that blocked moves do not hide the others. */
+    private BitSet examined(BitSet waiting) {
+        int count = waiting.cardinality();
+        if (count <= MAX_EXAMINED) {
+            return waiting;
+        }
+        BitSet part = new BitSet();
+        waiting.stream()
+                .skip(number % Math.ceilDiv(count, MAX_EXAMINED) * MAX_EXAMINED)
+                .limit(MAX_EXAMINED)
+                .forEach(part::set);
+        waiting.andNot(part);
+        report.waiting(moves.get(waiting.nextSetBit(0)), MoveSlots.WAITS_FOR_TURN, waiting.cardinality());
+        return part;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.regent.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import io.regent.controller.decision.Throttles;
 import io.regent.controller.decision.Write;
 import io.regent.controller.event.Event;
 import io.regent.controller.event.StoredHistory;
@@ -16,6 +17,7 @@ import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.PlanProgress;
 import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.RequestedReassignments;
@@ -30,6 +32,7 @@ import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.metadata.znode.PlanProgressZnode;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import io.regent.metadata.znode.TopicZnode;
@@ -72,6 +75,11 @@ final class ModelZooKeeper {
     private final Map<String, Long> zxids = new HashMap<>();
     /** Writes count as made just after the newest registration. */
     private long lastZxid;
+
+    private Throttles throttles = Throttles.NONE;
+
+    /** What commands have written. */
+    private Operations commanded = Operations.NONE;
 
     ModelZooKeeper() {
         nodes.put(KnownBrokersZnode.PATH, new Node("", 0));
@@ -198,6 +206,8 @@ final class ModelZooKeeper {
                         .forEach((topic, config) ->
                                 nodes.put(ConfigZnode.topicPath(topic), Node.of(ConfigZnode.encode(config), 1)));
             case Event.ProducerIdsObserved ids -> hold(ProducerIdBlockZnode.PATH, ids.last(), ModelZooKeeper::encode);
+            case Event.MarksObserved observed -> commanded = commanded.withMarks(observed.marks());
+            case Event.PlanObserved observed -> commanded = commanded.withHead(observed.head());
             case Event.FeaturesObserved found -> hold(FeatureZnode.PATH, found.features(), FeatureZnode::encode);
             default -> {}
         }
@@ -231,6 +241,10 @@ final class ModelZooKeeper {
         }
     }
 
+    Throttles throttles() {
+        return throttles;
+    }
+
     Set<String> markers() {
         return children(DeleteTopicsZnode.PARENT);
     }
@@ -250,8 +264,7 @@ final class ModelZooKeeper {
                     int version = has(put.path()) ? nodes.get(put.path()).version() + 1 : 0;
                     nodes.put(put.path(), Node.of(put.data(), version));
                 }
-                case Write.SetThrottles throttles ->
-                    throw new AssertionError("the model has no throttles: " + throttles);
+                case Write.SetThrottles(Throttles wanted) -> throttles = wanted;
                 case Write.Ensure ensure -> {
                     if (!has(ensure.path())) {
                         create(ensure.path(), new byte[0]);
@@ -302,6 +315,7 @@ final class ModelZooKeeper {
         assertThat(image.producerIds()).as("producer ids as loaded").isEqualTo(loaded.producerIds());
         assertThat(image.features()).as("features as loaded").isEqualTo(loaded.features());
         assertThat(image.knownBrokers()).as("known brokers as loaded").isEqualTo(loaded.knownBrokers());
+        assertThat(image.operations()).as("plan and marks as loaded").isEqualTo(loaded.operations());
         assertThat(claims(image)).as("claims as loaded").isEqualTo(claims(loaded));
         assertThat(history.claims().keySet())
                 .as("groups with a znode")
@@ -342,11 +356,16 @@ final class ModelZooKeeper {
                     known,
                     claims,
                     written.build(),
-                    Operations.NONE.withFormerOrders(
-                            has(FormerOrdersZnode.PATH)
-                                    ? FormerOrdersZnode.decode(
-                                            nodes.get(FormerOrdersZnode.PATH).data())
-                                    : new TreeMap<>()),
+                    Operations.NONE
+                            .withOwnThrottles(!throttles.equals(Throttles.NONE))
+                            .withProgress(copy(PlanProgressZnode.PATH, PlanProgressZnode::decode)
+                                    .content()
+                                    .orElse(PlanProgress.NONE))
+                            .withFormerOrders(
+                                    has(FormerOrdersZnode.PATH)
+                                            ? FormerOrdersZnode.decode(nodes.get(FormerOrdersZnode.PATH)
+                                                    .data())
+                                            : new TreeMap<>()),
                     true);
         } catch (BadZnodeException e) {
             throw new AssertionError(e);
@@ -362,6 +381,7 @@ final class ModelZooKeeper {
             }
             return ClusterImage.of(brokers, topics, markers())
                     .edit()
+                    .setOperations(commanded)
                     .setRequestedReassignments(orders())
                     .setProducerIds(copy(ProducerIdBlockZnode.PATH, ProducerIdBlockZnode::decode))
                     .setFeatures(copy(FeatureZnode.PATH, FeatureZnode::decode))

@@ -58,13 +58,17 @@ import java.util.stream.Stream;
  * the queries in the same way, and {@code known} the known brokers. {@code answer later} expects that the response waits.
  *
  * <p>{@code when takeover} begins a new term from what ZooKeeper holds. Before it, {@code meanwhile} lines give states that a
- * controller of Apache Kafka wrote.
+ * controller of Apache Kafka wrote. An event with {@code commits=N} ends its term after N commits that write. {@link ScenarioPlan} has the
+ * lines for plans and marks.
  */
 final class Scenario {
 
     static final Term TERM = new Term(1, 7, 70);
 
+    private static final int ALL_COMMITS = Integer.MAX_VALUE;
+
     private final GivenCluster given = new GivenCluster();
+    private final ScenarioPlan plan = new ScenarioPlan();
     private ModelZooKeeper zooKeeper;
     private ClusterImage image;
     private Controller controller;
@@ -94,7 +98,7 @@ final class Scenario {
             checkOutput();
             Words event = new Words(line.substring("when ".length()));
             begin(event.first().equals("elected") || event.first().equals("takeover"));
-            step(event(event), event.first().equals("seen"));
+            step(event(event), event.first().equals("seen"), event.number("commits", ALL_COMMITS));
         } else if (words.first().equals("meanwhile")) {
             begin(true);
             writeForeignState(words);
@@ -131,7 +135,7 @@ final class Scenario {
     /**
      * @param isOld whether ZooKeeper has newer data than the event
      */
-    private void step(Event event, boolean isOld) {
+    private void step(Event event, boolean isOld, int durableCommits) {
         if (event instanceof Event.DeletionsObserved observed) {
             observed.topics().forEach(zooKeeper::mark);
         }
@@ -147,10 +151,15 @@ final class Scenario {
         commits = ImmutableList.copyOf(controller.commits(decision));
         // What the controller has just read from ZooKeeper is not a change that it decided.
         Invariants.check(decision.delta().before(), decision, true);
-        commits.forEach(commit -> zooKeeper.apply(commit.writes()));
+        commits.stream()
+                .filter(commit -> !commit.writes().isEmpty())
+                .limit(durableCommits)
+                .forEach(commit -> zooKeeper.apply(commit.writes()));
         image = decision.image();
         response = outstanding.add(decision);
-        zooKeeper.assertHolds(image);
+        if (durableCommits == ALL_COMMITS) {
+            zooKeeper.assertHolds(image);
+        }
         if (!zooKeeper.markers().isEmpty() || image.deletions().isEmpty()) {
             assertThat(image.deletions().keySet()).containsAll(zooKeeper.markers());
         }
@@ -192,6 +201,9 @@ final class Scenario {
                                 words.second(), words.rest().get(1)));
             case "topics" -> assertThat(image.topicNames()).isEqualTo(words.rest());
             case "deleting" -> assertThat(image.deletions().keySet()).containsExactlyElementsOf(words.rest());
+            case "plan", "says" -> ScenarioPlan.expect(words, image.operations().progress());
+            case "throttled" ->
+                assertThat(ScenarioPlan.render(zooKeeper.throttles())).isEqualTo(line.substring("throttled ".length()));
             default -> expectState(words);
         }
     }
@@ -310,6 +322,8 @@ final class Scenario {
                         partitionsOf(words, "well"),
                         partitionsOf(words, "failed"),
                         partitionsOf(words, "refused"));
+            case "plan", "command", "no-plan", "step", "left-over", "marks", "handover" -> plan.event(words, image);
+            case "in-sync" -> inSync(words);
             default -> request(words);
         };
     }
@@ -424,6 +438,19 @@ final class Scenario {
 
     private TopicRef byId(String topic) {
         return TopicRef.of(image.topic(topic).orElseThrow().id());
+    }
+
+    /** {@code in-sync orders-0 isr=1,2,3}: its leader requests this ISR, with the current epochs. */
+    private Event inSync(Words words) {
+        PartitionState state = image.state(Words.partition(words.second()));
+        return alter(new Words("alter %d %s epoch=%d leaderEpoch=%d partitionEpoch=%d isr=%s"
+                .formatted(
+                        state.leader(),
+                        words.second(),
+                        image.broker(state.leader()).orElseThrow().epoch(),
+                        state.leaderEpoch(),
+                        state.version(),
+                        words.text("isr"))));
     }
 
     /** A leader requests the same ISR for one or more partitions. */

@@ -29,6 +29,7 @@ import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.controller.zk.client.Znode;
 import io.regent.controller.zk.registry.ClusterSearch;
 import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.controller.zk.store.ClusterReader;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BadZnodeException;
@@ -124,7 +125,6 @@ final class Check {
         findings.addAll(DetectionChecks.of(seen));
         findings.addAll(PluginChecks.of(seen));
         findings.addAll(LogDirChecks.of(seen));
-        seen.image().map(DataChecks::underWay).ifPresent(findings::addAll);
     }
 
     private Optional<Observation> observe() {
@@ -194,6 +194,8 @@ final class Check {
         Optional<StoreEvent.Loaded> loaded = load(reader, members.nextTerm());
         findings.addAll(DataChecks.unreadable(reader.unreadable()));
         findings.addAll(DataChecks.oversized(reads.oversized()));
+        loaded.ifPresent(cluster -> findings.addAll(DataChecks.underWay(
+                cluster.image(), StartupCalls.await(new OperationZnodes(session).throttlesOfOpenPlan()))));
         if (config.hasControllerRole()) {
             loaded.ifPresent(cluster -> previewTakeover(cluster, surveys.values()));
         }

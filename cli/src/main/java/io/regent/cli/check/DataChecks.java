@@ -5,10 +5,14 @@ import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.Throttle;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.ConfigZnode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -55,7 +59,8 @@ final class DataChecks {
                         "Split such topics, and let large reassignments finish first."));
     }
 
-    static List<Finding> underWay(ClusterImage image) {
+    /** @param planned the throttles of the open plan, which the controller removes by itself */
+    static List<Finding> underWay(ClusterImage image, SortedMap<String, SortedMap<String, Throttle>> planned) {
         SortedSet<PartitionId> moving = new TreeSet<>();
         image.requestedReassignments().ifPresent(requested -> moving.addAll(requested.keySet()));
         SortedSet<String> throttled = new TreeSet<>();
@@ -63,8 +68,17 @@ final class DataChecks {
             IntStream.range(0, topic.partitionCount())
                     .filter(number -> topic.assignment(number).isReassigning())
                     .forEach(number -> moving.add(new PartitionId(topic.name(), number)));
+            Map<String, Throttle> owned =
+                    planned.getOrDefault(ConfigZnode.topicPath(topic.name()), Collections.emptySortedMap());
             if (THROTTLED_REPLICAS.stream()
-                    .anyMatch(key -> !topic.config().getOrDefault(key, "").isBlank())) {
+                    .flatMap(key -> Throttle.change(
+                            key,
+                            Optional.ofNullable(topic.config().get(key)),
+                            Optional.ofNullable(owned.get(key)),
+                            Optional.empty())
+                            .configured()
+                            .stream())
+                    .anyMatch(ofOthers -> !ofOthers.isBlank())) {
                 throttled.add(topic.name());
             }
         }

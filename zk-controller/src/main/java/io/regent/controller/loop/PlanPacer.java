@@ -58,6 +58,7 @@ final class PlanPacer {
     private final SortedMap<Integer, CompletableFuture<BrokerDisks>> queries = new TreeMap<>();
 
     private long nextQueryMs;
+    private long steps;
     private boolean isStepPending;
     private boolean isHandoverPending;
 
@@ -130,7 +131,7 @@ final class PlanPacer {
         if (moves.isPresent() && nowMs - nextQueryMs >= 0) {
             queryDisks();
         }
-        events.accept(moves.<Event>map(all -> new Event.PlanStepDue(planId, all, monitor.readings(nowMs)))
+        events.accept(moves.<Event>map(all -> new Event.PlanStepDue(planId, all, monitor.readings(nowMs), steps++))
                 .orElseGet(Event.ThrottlesLeftOver::new));
     }
 

@@ -17,6 +17,7 @@ import io.regent.metadata.Plan;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanProgress;
 import io.regent.metadata.PlanStatus;
+import io.regent.metadata.Throttle;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerMarksZnode;
@@ -27,12 +28,15 @@ import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.PlanProgressZnode;
 import io.regent.metadata.znode.PlanZnodes;
 import io.regent.metadata.znode.PreferredElectionZnode;
+import io.regent.metadata.znode.ThrottlesZnode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
@@ -102,6 +106,16 @@ public final class OperationZnodes {
 
     public CompletableFuture<Stored> read() {
         return RetriedCall.call(session, handle -> handle.readAll(PATHS).thenApply(OperationZnodes::stored));
+    }
+
+    /** The throttles that the open plan needs, as {@link ThrottlesZnode} has them; none if there is no such plan or that znode is invalid. */
+    public CompletableFuture<SortedMap<String, SortedMap<String, Throttle>>> throttlesOfOpenPlan() {
+        return read().thenCombine(
+                        RetriedCall.call(session, handle -> handle.read(ThrottlesZnode.PATH)),
+                        (stored, record) -> stored.openPlan()
+                                .flatMap(head -> copy(record, ThrottlesZnode::decode, new ArrayList<>())
+                                        .content())
+                                .orElseGet(TreeMap::new));
     }
 
     private static Stored stored(List<Optional<Znode>> read) {

@@ -2,6 +2,7 @@ package io.regent.controller.zk.store;
 
 import com.google.common.collect.Sets;
 import io.regent.controller.decision.Throttles;
+import io.regent.controller.decision.Write;
 import io.regent.controller.decision.WriteLimits;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;
@@ -13,6 +14,7 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ThrottlesZnode;
+import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -121,7 +123,13 @@ final class ThrottleWrites {
         if (!ops.isEmpty() && (bytes + data.length > MAX_CONFIG_BYTES || ops.size() >= WriteLimits.MAX_COMMIT_WRITES)) {
             closeMulti();
         }
-        bytes += data.length;
+        // Besides the data, the path is in the write, in its notification and in the check.
+        bytes += data.length + 3 * path.length();
+        String topics = ConfigZnode.EntityType.TOPICS.parent() + "/";
+        if (znode.isEmpty() && path.startsWith(topics)) {
+            // Another client may have deleted the topic.
+            ops.add(Op.check(TopicZnode.path(path.substring(topics.length())), Write.ANY_VERSION));
+        }
         ops.add(
                 znode.isPresent()
                         ? Op.setData(path, data, znode.get().version())

@@ -71,11 +71,23 @@ final class Codecs {
             case "/isr_change_notification" -> IsrChangeZnode.encode(IsrChangeZnode.decode(path, data));
             case "/log_dir_event_notification" -> LogDirEventZnode.encode(LogDirEventZnode.decode(path, data));
             case "/delegation_token" -> DelegationTokenZnode.encode(DelegationTokenZnode.decode("tid", data));
+            case "/regent" -> rewriteOwn(path, data);
             case "/admin" ->
                 path.equals(ReassignPartitionsZnode.PATH)
                         ? ReassignPartitionsZnode.encode(ReassignPartitionsZnode.decode(data))
                         : PreferredElectionZnode.encode(PreferredElectionZnode.decode(data));
             default -> throw new IllegalArgumentException("no codec for " + path);
+        };
+    }
+
+    private static byte[] rewriteOwn(String path, byte[] data) throws BadZnodeException {
+        return switch (path) {
+            case BrokerMarksZnode.PATH -> BrokerMarksZnode.encode(BrokerMarksZnode.decode(data));
+            case PlanZnodes.HEAD -> PlanZnodes.encode(PlanZnodes.decodeHead(data));
+            case FormerOrdersZnode.PATH -> FormerOrdersZnode.encode(FormerOrdersZnode.decode(data));
+            case ThrottlesZnode.PATH -> ThrottlesZnode.encode(ThrottlesZnode.decode(data));
+            case PlanProgressZnode.PATH -> PlanProgressZnode.encode(PlanProgressZnode.decode(data));
+            default -> PlanZnodes.encodeChunk(PlanZnodes.decodeChunk(path, data));
         };
     }
 }

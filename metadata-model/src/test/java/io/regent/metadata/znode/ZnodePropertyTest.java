@@ -11,16 +11,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ZnodePropertyTest {
 
-    private static final List<String> LINES = Codecs.lines("kafka-3.9.2.txt");
+    private static final List<String> LINES = Stream.of("kafka-3.9.2.txt", "plans.txt")
+            .flatMap(file -> Codecs.lines(file).stream())
+            .toList();
 
     /** A damaged znode gives a value or a {@link BadZnodeException}, never another exception. */
     @Test
     void anyDamageGivesAValueOrANamedError() {
-        for (int seed = 0; seed < 5_000; seed++) {
+        for (int seed = 0; seed < 8_000; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             String line = LINES.get(random.nextInt(LINES.size()));
             String path = line.substring(0, line.indexOf(' '));

@@ -109,7 +109,8 @@ public final class DiskQueries {
                                     request,
                                     connection
                                             .version(ApiKeys.DESCRIBE_LOG_DIRS, LOWEST_VERSION)
-                                            .orElseThrow())),
+                                            .orElseThrow(() -> new UnsupportedOperationException(
+                                                    "the broker does not offer DescribeLogDirs")))),
                             loop)
                     .thenApply(response ->
                             disks(response.as(DescribeLogDirsResponse.class).data()))

@@ -178,8 +178,12 @@ public final class FakeBroker implements AutoCloseable {
 
     private ApiVersionsResponse versions(short asked) {
         ApiVersionsResponseData data = new ApiVersionsResponseData();
-        for (ApiKeys key :
-                List.of(ApiKeys.API_VERSIONS, ApiKeys.LEADER_AND_ISR, ApiKeys.UPDATE_METADATA, ApiKeys.STOP_REPLICA)) {
+        for (ApiKeys key : List.of(
+                ApiKeys.API_VERSIONS,
+                ApiKeys.DESCRIBE_LOG_DIRS,
+                ApiKeys.LEADER_AND_ISR,
+                ApiKeys.UPDATE_METADATA,
+                ApiKeys.STOP_REPLICA)) {
             data.apiKeys()
                     .add(new ApiVersion()
                             .setApiKey(key.id)
@@ -197,6 +201,7 @@ public final class FakeBroker implements AutoCloseable {
                             .setMaxVersion(ApiKeys.METADATA.latestVersion()));
         }
         if (id != null) {
+
             data.apiKeys().add(ApiVersionsResponse.toApiVersion(ApiKeys.DESCRIBE_CONFIGS));
         }
         if (asked > highestApiVersions) {

@@ -6,10 +6,15 @@ import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.port.BrokerLink;
 import io.regent.controller.port.LinkEvent;
+import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -34,6 +39,8 @@ final class FakeLink implements BrokerLink {
     Set<Integer> refusing = Set.of();
 
     int endedTerms;
+    final Map<Integer, BrokerDisks> disks = new HashMap<>();
+    int diskQueries;
     private Consumer<LinkEvent> listener;
 
     @Override
@@ -85,6 +92,12 @@ final class FakeLink implements BrokerLink {
     public CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
         surveyed.add(broker.id());
         return surveyor.apply(broker);
+    }
+
+    @Override
+    public CompletableFuture<BrokerDisks> disks(BrokerRegistration broker, Optional<List<PartitionId>> partitions) {
+        diskQueries++;
+        return CompletableFuture.completedFuture(disks.getOrDefault(broker.id(), new BrokerDisks(Map.of(), List.of())));
     }
 
     @Override

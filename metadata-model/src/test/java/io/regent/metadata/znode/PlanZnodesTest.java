@@ -3,9 +3,21 @@ package io.regent.metadata.znode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PlanProgress;
+import io.regent.metadata.PlanStatus;
+import io.regent.metadata.Replicas;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +73,40 @@ class PlanZnodesTest {
         assertThatThrownBy(() -> rewrite(path, data.replace(good, bad)))
                 .isInstanceOf(BadZnodeException.class)
                 .hasMessageContaining("'" + field + "'");
+    }
+
+    @Test
+    void theProgressOfAMillionMovesFitsHalfAMulti() {
+        PartitionId longest = new PartitionId("t".repeat(249), 99_999);
+        Replicas replicas = Replicas.of(IntStream.range(1_000, 1_020).toArray());
+        String reason = "r".repeat(500);
+        BitSet settled = new BitSet();
+        settled.set(0, 1_000_000);
+        SortedSet<Integer> active =
+                IntStream.range(999_000, 1_000_000).boxed().collect(Collectors.toCollection(TreeSet::new));
+        int listed = PlanStatus.MAX_LISTED;
+        PlanStatus status = new PlanStatus(
+                PlanStatus.Phase.RUNNING,
+                0,
+                listed,
+                Collections.nCopies(listed, new PlanStatus.Skipped(longest, reason)),
+                active.size(),
+                Collections.nCopies(
+                        listed,
+                        new PlanStatus.Running(
+                                longest,
+                                replicas,
+                                replicas,
+                                1_000,
+                                Long.MAX_VALUE,
+                                Long.MAX_VALUE,
+                                Optional.of(reason))),
+                Collections.nCopies(listed, new PlanStatus.Waiting(reason, 1, longest)),
+                PlanStatus.Transfer.NONE,
+                List.of());
+
+        assertThat(PlanProgressZnode.encode(new PlanProgress("p", settled, active, active, status)).length)
+                .isLessThan(512 * 1024);
     }
 
     private static String rewrite(String path, String data) throws BadZnodeException {

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 
 /**
@@ -17,12 +18,14 @@ import org.apache.kafka.common.TopicPartitionReplica;
  */
 final class CopiedBytes {
     private final Set<TopicPartitionReplica> settled;
+    private final Map<TopicPartition, Integer> senders;
     private final Map<TopicPartitionReplica, Long> sizes = new HashMap<>();
     private final Map<Integer, Long> received = new TreeMap<>();
     private final Map<Integer, Long> sent = new TreeMap<>();
 
-    /** @param existing the replicas before the first reassignment */
-    CopiedBytes(Set<TopicPartitionReplica> existing) {
+    /** Both arguments are as before the first reassignment. */
+    CopiedBytes(Set<TopicPartitionReplica> existing, Map<TopicPartition, Integer> leaders) {
+        this.senders = new HashMap<>(leaders);
         this.settled = new HashSet<>(existing);
     }
 
@@ -34,9 +37,12 @@ final class CopiedBytes {
         long gained = Math.max(0, size - sizes.getOrDefault(replica, 0L));
         sizes.put(replica, size);
         received.merge(replica.brokerId(), gained, Long::sum);
+        TopicPartition partition = new TopicPartition(replica.topic(), replica.partition());
+        // A new replica that leads already has its last bytes from the leader before it.
         if (leader != replica.brokerId()) {
-            sent.merge(leader, gained, Long::sum);
+            senders.put(partition, leader);
         }
+        sent.merge(senders.getOrDefault(partition, leader), gained, Long::sum);
         if (inSync) {
             settled.add(replica);
         }

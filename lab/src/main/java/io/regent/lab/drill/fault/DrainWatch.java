@@ -1,5 +1,6 @@
 package io.regent.lab.drill.fault;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.node.KafkaClients;
@@ -54,7 +55,11 @@ final class DrainWatch implements AutoCloseable {
         this.brokers = brokers;
         this.topics = await(
                 admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
-        this.copied = new CopiedBytes(assigned());
+        Map<TopicPartition, TopicPartitionInfo> led =
+                Maps.filterValues(partitions(TIMEOUT_MS), partition -> partition.leader() != null);
+        this.copied = new CopiedBytes(
+                assigned(),
+                Maps.transformValues(led, partition -> partition.leader().id()));
         var unused = reader.scheduleWithFixedDelay(() -> unlessDown(this::read), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 

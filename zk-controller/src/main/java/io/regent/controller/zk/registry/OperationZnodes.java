@@ -1,5 +1,7 @@
 package io.regent.controller.zk.registry;
 
+import static java.util.function.Predicate.not;
+
 import com.google.common.collect.Lists;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.RetriedCall;
@@ -185,18 +187,24 @@ public final class OperationZnodes {
         }
         List<Op> ops = new ArrayList<>(others);
         ops.add(write(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(marks)));
+        String id = plan.head().id();
         return RetriedCall.call(session, handle -> handle.children(PlanZnodes.MOVES))
                 .thenCompose(older -> storeChunks(plan)
                         .thenCompose(
                                 stored -> swap(PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(plan.head()), ops))
+                        .thenCompose(isSwapped -> isSwapped ? CompletableFuture.completedFuture(true) : isLastPlan(id))
                         .thenCompose(isStored -> deleteChunks(
                                         isStored
                                                 ? older.stream()
-                                                        .filter(id -> !id.equals(
-                                                                plan.head().id()))
+                                                        .filter(not(id::equals))
                                                         .toList()
-                                                : List.of(plan.head().id()))
+                                                : List.of(id))
                                 .thenApply(done -> isStored)));
+    }
+
+    /** Another command may have paused a plan between a write whose reply was lost and its repetition. */
+    private CompletableFuture<Boolean> isLastPlan(String id) {
+        return read().thenApply(now -> now.head().map(PlanHead::id).equals(Optional.of(id)));
     }
 
     /** Deletes what a command or a controller that died has left behind. If that fails, the next plan tries again. */

@@ -175,6 +175,18 @@ class PlanStoreTest extends LossyStore {
     }
 
     @Test
+    void aRepeatedWriteKeepsThePlanThatAnotherCommandHasPausedMeanwhile() throws Exception {
+        Plan plan = plan("p", 1);
+        OperationZnodes.Stored read = get(znodes.read());
+        get(znodes.storePlan(read, plan, BrokerMarks.NONE));
+        get(znodes.setHead(get(znodes.read()), plan.head().withCommand(PlanHead.Command.PAUSE)));
+
+        assertThat(get(znodes.storePlan(read, plan, BrokerMarks.NONE))).isTrue();
+
+        assertThat(moves(plan)).isEqualTo(plan.moves());
+    }
+
+    @Test
     void throttlesBelongToAPlanOnlyWhileItIsOpen() throws Exception {
         throttle(0, WANTED);
         assertThat(get(znodes.throttlesOfOpenPlan())).isEmpty();

@@ -6,6 +6,7 @@ import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.OptionalInt;
+import java.util.function.IntSupplier;
 
 /** The {@code min.insync.replicas} that a broker applies to a topic. Pure. */
 public final class MinIsr {
@@ -17,18 +18,34 @@ public final class MinIsr {
      * known it is 1: a value that is too low only makes fewer replicas eligible, while one that is too high would lose records.
      */
     static int on(int brokerId, String topic, ClusterImage image, KnownBrokers known) {
+        return on(brokerId, topic, image, () -> known.minIsr(brokerId));
+    }
+
+    private static int on(int brokerId, String topic, ClusterImage image, IntSupplier staticSetting) {
         OptionalInt own = image.topic(topic)
                 .map(TopicImage::config)
                 .map(MinIsrOverrides::in)
                 .orElse(OptionalInt.empty());
-        return own.orElseGet(() -> image.minIsrOverrides().on(brokerId).orElse(Math.max(1, known.minIsr(brokerId))));
+        return own.orElseGet(
+                () -> image.minIsrOverrides().on(brokerId).orElseGet(() -> Math.max(1, staticSetting.getAsInt())));
     }
 
     /** The highest setting on any of these brokers, since each of them may come to lead. Not capped by the number of replicas. */
     public static int highest(Replicas brokers, String topic, ClusterImage image) {
         return brokers.stream()
-                .map(id -> on(id, topic, image, image.knownBrokers()))
+                .map(id -> on(id, topic, image, () -> assumedSetting(id, image.knownBrokers())))
                 .max()
                 .orElse(1);
+    }
+
+    /** A broker that has not reported its setting since it started probably has that of the others. For a move, too low is the unsafe guess. */
+    private static int assumedSetting(int brokerId, KnownBrokers known) {
+        int reported = known.minIsr(brokerId);
+        return reported != KnownBrokers.UNKNOWN_MIN_ISR
+                ? reported
+                : known.brokers().values().stream()
+                        .mapToInt(KnownBrokers.Entry::minIsr)
+                        .max()
+                        .orElse(reported);
     }
 }

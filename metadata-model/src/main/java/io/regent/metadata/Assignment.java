@@ -53,6 +53,11 @@ public record Assignment(Replicas replicas, Replicas adding, Replicas removing, 
         return !adding.isEmpty() || !removing.isEmpty();
     }
 
+    /** Whether a reassignment only removes replicas. One that has ended looks the same when {@link #stored}. */
+    public boolean onlyRemoves() {
+        return adding.isEmpty() && !removing.isEmpty();
+    }
+
     /** The replicas that will hold the partition when the reassignment is done. */
     public Replicas target() {
         return replicas.without(removing);

@@ -5,6 +5,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderClaims;
+import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
@@ -13,6 +14,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
@@ -123,6 +126,9 @@ final class PartitionStateDecider {
      */
     void reassign(PartitionId partition, Assignment wanted) {
         Assignment ended = isComplete(partition, wanted) ? Assignment.of(wanted.target()) : wanted;
+        if (wanted.onlyRemoves() && !ended.isReassigning()) {
+            dropFormerOrder(partition);
+        }
         Assignment next = ended.withStopping(stopping(partition, ended.replicas()));
         if (!next.equals(builder.assignment(partition))) {
             builder.edit().setAssignment(partition, next);
@@ -140,6 +146,16 @@ final class PartitionStateDecider {
         Reason reason = next.isReassigning() ? Reason.REASSIGNING : Reason.REASSIGNED;
         LeaderElection.reassigned(leaderOrder(replicas), state, trusted(partition), online(partition), reason)
                 .ifPresentOrElse(result -> builder.elect(partition, result), () -> elect(partition, replicas, state));
+    }
+
+    /** With its former order, the next term would take a reassignment that has ended for a running one: see {@link Reassigner#resume}. */
+    private void dropFormerOrder(PartitionId partition) {
+        Operations operations = builder.edit().operations();
+        if (operations.formerOrders().containsKey(partition)) {
+            SortedMap<PartitionId, Replicas> others = new TreeMap<>(operations.formerOrders());
+            others.remove(partition);
+            builder.edit().setOperations(operations.withFormerOrders(others));
+        }
     }
 
     /** The replicas that must be stopped when only these remain: a registered broker may continue to lead in an old epoch. */

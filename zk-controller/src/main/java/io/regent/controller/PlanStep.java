@@ -207,7 +207,8 @@ final class PlanStep {
                 builder.warnOfPartition("plan " + head.id() + " skips the move of " + move.partition() + " to "
                         + move.to() + ": " + reason);
             }
-            case MoveState.Running running when head.command() == Command.CANCEL && !hasArrived(move) -> revert(index);
+            case MoveState.Running running
+            when head.command() == Command.CANCEL && reassigner.isCancellable(move.partition()) -> revert(index);
             case MoveState.Running(Optional<String> obstacle) -> keepRunning(index, obstacle);
             case MoveState.Blocked(String reason) -> report.waiting(move, reason);
             case MoveState.Ready ready ->
@@ -235,16 +236,6 @@ final class PlanStep {
         started.add(index);
         slots.take(moves.get(index));
         report.running(moves.get(index), obstacle);
-    }
-
-    /**
-     * Whether the move only waits for its old replicas to stop, so that it stays. A new term finds these as replicas to remove; to cancel
-     * that would keep both the old and the new ones.
-     */
-    private boolean hasArrived(Move move) {
-        Assignment assignment = now.assignment(move.partition());
-        return !assignment.isReassigning()
-                || (assignment.adding().isEmpty() && !assignment.replicas().hasSameIds(move.from()));
     }
 
     private void revert(int index) {

@@ -44,8 +44,8 @@ final class Reassigner {
     /** @param target empty to cancel the running reassignment */
     Outcome alter(PartitionId partition, Optional<Replicas> target) {
         Assignment current = now.assignment(partition);
-        Outcome outcome = target.map(replicas -> checkTarget(now, current, replicas))
-                .orElseGet(() -> checkCancel(partition, current));
+        Outcome outcome =
+                target.map(replicas -> checkTarget(now, current, replicas)).orElseGet(() -> checkCancel(partition));
         Replicas former = formerOrder(partition, current);
         Assignment next = current.reassignTo(target.orElse(former));
         if (outcome.isOk()) {
@@ -63,18 +63,43 @@ final class Reassigner {
         return outcome;
     }
 
+    /** Whether a cancel could take the partition back. A reassignment that has arrived cannot be undone, in any term. */
+    boolean isCancellable(PartitionId partition) {
+        Assignment current = now.assignment(partition);
+        return current.isReassigning()
+                && !(current.onlyRemoves() && current.target().equals(formerOrders.get(partition)));
+    }
+
+    /**
+     * Records whether a reassignment that a new term finds with only replicas to remove has arrived; if so, its target becomes its
+     * former order. One that a Regent controller left running has a former order. Otherwise the ISR tells, but only at this
+     * moment: the removed replicas may join it again.
+     *
+     * @param isr as the last term left it
+     */
+    void resume(PartitionId partition, Replicas isr) {
+        Assignment found = now.assignment(partition);
+        Replicas stored = formerOrders.getOrDefault(partition, Replicas.NONE);
+        if (found.onlyRemoves() && !stored.hasSameIds(found.origin()) && !stored.equals(found.target())) {
+            boolean hasArrived = isr.containsAll(found.target())
+                    || (!isr.isEmpty() && found.target().containsAll(isr));
+            formerOrders.put(partition, hasArrived ? found.target() : found.origin());
+        }
+    }
+
     private Replicas formerOrder(PartitionId partition, Assignment current) {
         Replicas stored = formerOrders.getOrDefault(partition, Replicas.NONE);
         return current.isReassigning() && stored.hasSameIds(current.origin()) ? stored : current.origin();
     }
 
-    /** Stores the former orders that a cancellation could need, and drops all others. Called last. */
+    /** Stores the former orders that a cancellation or {@link #resume} could need, and drops all others. Called last. */
     void finish() {
         SortedMap<PartitionId, Replicas> needed = new TreeMap<>();
         int bytes = 0;
         for (Map.Entry<PartitionId, Replicas> former : formerOrders.entrySet()) {
             Assignment assignment = builder.assignment(former.getKey());
-            if (assignment.isReassigning() && !assignment.origin().equals(former.getValue())) {
+            if (assignment.onlyRemoves()
+                    || (assignment.isReassigning() && !assignment.origin().equals(former.getValue()))) {
                 bytes += FormerOrdersZnode.maxBytes(former.getKey(), former.getValue());
                 if (bytes > MAX_FORMER_ORDER_BYTES) {
                     break;
@@ -122,10 +147,17 @@ final class Reassigner {
                         + dead + ".");
     }
 
-    private static Outcome checkCancel(PartitionId partition, Assignment current) {
-        return current.isReassigning()
-                ? Outcome.OK
-                : Outcome.refused(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, partition + " is not being reassigned.");
+    private Outcome checkCancel(PartitionId partition) {
+        if (isCancellable(partition)) {
+            return Outcome.OK;
+        }
+        Assignment current = now.assignment(partition);
+        return Outcome.refused(
+                ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+                current.isReassigning()
+                        ? partition + " has arrived at " + current.target() + "; to keep " + current.removing()
+                                + ", reassign it."
+                        : partition + " is not being reassigned.");
     }
 
     private static Outcome checkPartition(ClusterImage now, PartitionId partition, Assignment next) {

@@ -6,6 +6,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicImage;
+import java.util.function.Consumer;
 
 /**
  * The first step of a term: it decides whatever the former term left undone, or what happened between the two, from what was
@@ -26,16 +27,23 @@ record Takeover(ControllerSettings settings, Term term, MisplacedReplicas mispla
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings, restarts);
         Reassignments.startRequested(builder, decider, loaded);
         ClusterImage begun = builder.image();
+        Reassigner reassigner = new Reassigner(builder, decider, begun);
         for (String name : begun.topicNames()) {
-            begun.topic(name).ifPresent(topic -> decide(builder, decider, begun, topic));
+            begun.topic(name)
+                    .ifPresent(topic -> forEachUnsettled(decider, topic, partition -> {
+                        reassigner.resume(partition, loaded.state(partition).isr());
+                        decide(builder, decider, begun, partition);
+                    }));
         }
+        reassigner.finish();
         return builder.buildFirst();
     }
 
-    private void decide(DecisionBuilder builder, PartitionStateDecider decider, ClusterImage begun, TopicImage topic) {
+    private static void forEachUnsettled(
+            PartitionStateDecider decider, TopicImage topic, Consumer<PartitionId> action) {
         for (int number = 0; number < topic.partitionCount(); number++) {
             if (!decider.isSettled(topic, number)) {
-                decide(builder, decider, begun, new PartitionId(topic.name(), number));
+                action.accept(new PartitionId(topic.name(), number));
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.regent.controller.plan;
 
 import io.regent.controller.plan.Proposal.BrokerChange;
+import java.util.Arrays;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.stream.IntStream;
 
 /** Lower bounds for what a plan copies. */
@@ -50,23 +50,28 @@ record Bounds(long copies, long bytes) {
         return new Bounds(least, bytes + further);
     }
 
-    /** For plans that leave no broker emptier than the emptiest here, and none fuller than the fullest. */
-    Bounds withBytesToReach(List<BrokerChange> live, Slots slots) {
-        LongSummaryStatistics after =
-                live.stream().mapToLong(change -> change.after().bytes()).summaryStatistics();
-        long growth = after.getSum()
-                - live.stream().mapToLong(change -> change.before().bytes()).sum();
-        long lacking = live.stream()
-                .mapToLong(
-                        change -> Math.max(0, after.getMin() - change.before().bytes()))
-                .sum();
-        long excess = live.stream()
-                .mapToLong(change -> Math.max(0, change.before().bytes() - after.getMax()))
-                .sum();
-        long least = Math.max(bytes, Math.max(lacking, excess + growth));
-        long largest = IntStream.range(0, slots.partitionCount())
-                .mapToLong(slots::size)
-                .reduce(1, Math::max);
-        return new Bounds(Math.max(copies, Math.ceilDiv(least, largest)), least);
+    /** With at least this many bytes. */
+    Bounds withBytes(long needed, Slots slots) {
+        long least = Math.max(bytes, needed);
+        return new Bounds(Math.max(copies, copiesFor(least, slots)), least);
+    }
+
+    /** How many of the largest replicas make up these bytes. */
+    private static long copiesFor(long bytes, Slots slots) {
+        long[] sizes = new long[slots.partitionCount()];
+        Arrays.setAll(sizes, slots::size);
+        Arrays.sort(sizes);
+        int factor = IntStream.range(0, sizes.length)
+                .map(p -> slots.end(p) - slots.first(p))
+                .max()
+                .orElse(0);
+        long copies = 0;
+        long left = bytes;
+        for (int i = sizes.length - 1; i >= 0 && left > 0 && sizes[i] > 0; i--) {
+            long taken = Math.min(factor, Math.ceilDiv(left, sizes[i]));
+            copies += taken;
+            left -= taken * sizes[i];
+        }
+        return copies;
     }
 }

@@ -86,6 +86,11 @@ final class Brokers {
         return racks[broker];
     }
 
+    /** The {@link #rack} of each broker. Callers must not change the array. */
+    int[] racks() {
+        return racks;
+    }
+
     /** The ids of the brokers without a rack, if others have one. */
     List<Integer> lackingRack() {
         return lackingRack;

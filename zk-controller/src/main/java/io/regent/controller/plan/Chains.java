@@ -23,13 +23,14 @@ final class Chains {
 
     private final Exchanges exchanges;
     private final int[] brokers;
-    private final int[][] costs;
+    private final Brokers all;
+    private int[][] costs;
     private boolean hasFailed;
 
     private Chains(Exchanges exchanges, Brokers all) {
         this.exchanges = exchanges;
         this.brokers = all.live();
-        this.costs = new int[all.count()][];
+        this.all = all;
     }
 
     /** @return whether no improving chain is left, which proves the result optimal */
@@ -44,9 +45,7 @@ final class Chains {
 
     private boolean round() {
         hasFailed = false;
-        for (int broker : brokers) {
-            costs[broker] = exchanges.costs(broker);
-        }
+        costs = exchanges.allCosts(all);
         boolean hasImproved = shiftDirectly();
         for (int[] chain = search(); chain.length > 0; chain = search()) {
             int gap = exchanges.load(chain[0]) - exchanges.load(chain[chain.length - 1]);

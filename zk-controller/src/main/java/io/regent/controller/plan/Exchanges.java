@@ -11,6 +11,15 @@ interface Exchanges {
     /** The least cost at which this broker can hand a unit to each other one; negative if that undoes an earlier cost. */
     int[] costs(int from);
 
+    /** The {@link #costs} of each live broker, by its number. */
+    default int[][] allCosts(Brokers brokers) {
+        int[][] costs = new int[brokers.count()][];
+        for (int broker : brokers.live()) {
+            costs[broker] = costs(broker);
+        }
+        return costs;
+    }
+
     /** Hands over a unit that costs no more than this, and returns it; {@link Slots#NONE} if there is none. */
     int shift(int from, int to, int cost);
 

@@ -38,19 +38,20 @@ public final class Planner {
                 new Slots(brokers, partitions, Math.min(goal.replicationFactor().orElse(0), brokers.count()));
         BitSet reorderable = new Repair(slots, partitions, goal, bySize, problems).run();
         Bounds forced = Bounds.copiedBy(slots);
-        boolean isFewest = false;
+        Outcome outcome;
+        Bounds bounds;
         if (bySize) {
-            new SizeBalance(slots).run(problems);
+            ByteTargets targets = new ByteTargets(slots);
+            new SizeBalance(slots, targets).run(problems);
+            outcome = new Outcome(slots, partitions, Leaders.order(slots, reorderable));
+            bounds = forced.withBytes(ByteBound.of(slots, targets, outcome), slots);
         } else {
-            isFewest = evenOutCounts(slots, partitions, problems);
+            boolean isFewest = evenOutCounts(slots, partitions, problems);
+            outcome = new Outcome(slots, partitions, Leaders.order(slots, reorderable));
+            List<BrokerChange> live =
+                    IntStream.of(brokers.live()).mapToObj(outcome::change).toList();
+            bounds = forced.withCopies(isFewest ? Bounds.copiedBy(slots).copies() : Bounds.copiesToReach(live), slots);
         }
-        Outcome outcome = new Outcome(slots, partitions, Leaders.order(slots, reorderable));
-
-        List<BrokerChange> live =
-                IntStream.of(brokers.live()).mapToObj(outcome::change).toList();
-        Bounds bounds = bySize
-                ? forced.withBytesToReach(live, slots)
-                : forced.withCopies(isFewest ? Bounds.copiedBy(slots).copies() : Bounds.copiesToReach(live), slots);
         return new Proposal(outcome.moves(), outcome.changesById(), bounds.copies(), bounds.bytes(), problems.toList());
     }
 

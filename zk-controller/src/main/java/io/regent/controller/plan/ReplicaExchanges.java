@@ -3,6 +3,7 @@ package io.regent.controller.plan;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Replicas as the units of {@link Chains}. The cost is the number of copies; of equally cheap replicas, the best for its topic moves. */
 final class ReplicaExchanges implements Exchanges {
@@ -19,14 +20,11 @@ final class ReplicaExchanges implements Exchanges {
     /** The full sample is taken for one in this many replicas: enough for a tenth more brokers. */
     private static final int FULL_SAMPLE_DIVISOR = 8;
 
-    /** A prime above any number of slots: stepping by it visits each of a broker's slots once, with the topics mixed. */
-    private static final long STRIDE = Integer.MAX_VALUE;
-
     private final Slots slots;
     private final Destinations destinations;
     private final List<Layout.Partition> partitions;
     private final BitSet shrinking = new BitSet();
-    private final int[] cursors;
+    private final Samples samples;
     private final long largeBytes;
     private int fullSamplesLeft;
 
@@ -34,7 +32,7 @@ final class ReplicaExchanges implements Exchanges {
         this.slots = slots;
         this.partitions = partitions;
         destinations = new Destinations(slots);
-        cursors = new int[slots.brokers.count()];
+        samples = new Samples(slots);
         fullSamplesLeft = slots.slotCount() / FULL_SAMPLE_DIVISOR;
         long total = 0;
         for (int p = 0; p < slots.partitionCount(); p++) {
@@ -79,52 +77,71 @@ final class ReplicaExchanges implements Exchanges {
 
     @Override
     public int[] costs(int from) {
-        int[] costs = new int[cursors.length];
-        Arrays.fill(costs, IMPOSSIBLE);
-        // Replicas of the same price cost the same to copy, so only the first for each destination matters.
-        long[][] seenByPrice = {destinations.emptySet(), destinations.emptySet(), destinations.emptySet()};
+        Edges edges = new Edges();
         for (int place = 0; place < slots.movableCount(from); place++) {
-            int slot = slots.movable(from, place);
+            edges.add(slots.movable(from, place));
+        }
+        return edges.costs;
+    }
+
+    /** Goes through the slots in their order in memory, which is several times faster than broker by broker. */
+    @Override
+    public int[][] allCosts(Brokers brokers) {
+        Edges[] edges = Stream.generate(Edges::new).limit(brokers.count()).toArray(Edges[]::new);
+        for (int slot = 0; slot < slots.slotCount(); slot++) {
+            if (slots.isMovable(slot)) {
+                edges[slots.holder(slot)].add(slot);
+            }
+        }
+        return Stream.of(edges).map(each -> each.costs).toArray(int[][]::new);
+    }
+
+    /** The least costs at which one broker can hand over the slots added so far. */
+    private final class Edges {
+
+        private final int[] costs = new int[slots.brokers.count()];
+
+        /** Replicas of the same price cost the same to copy, so only the first for each destination matters. */
+        private final long[][] seenByPrice = {destinations.emptySet(), destinations.emptySet(), destinations.emptySet()
+        };
+
+        Edges() {
+            Arrays.fill(costs, IMPOSSIBLE);
+        }
+
+        void add(int slot) {
             int partition = slots.partition(slot);
-            long[] seen = seenByPrice[Math.min(price(partition, from), 2)];
-            destinations.addNew(slot, seen, to -> {
+            int price = price(partition, slots.holder(slot));
+            destinations.addNew(slot, seenByPrice[Math.min(price, 2)], to -> {
                 costs[to] = Math.min(costs[to], cost(slot, to));
                 return slots.isCopy(partition, to);
             });
             for (int i = 0; i < slots.originCount(partition); i++) {
                 int origin = slots.origin(partition, i);
-                if (slots.brokers.isLive(origin) && !slots.holds(partition, origin)) {
+                if (costs[origin] > -price && !slots.holds(partition, origin) && slots.brokers.isLive(origin)) {
                     costs[origin] = Math.min(costs[origin], cost(slot, origin));
                 }
             }
         }
-        return costs;
     }
 
     @Override
     public int shift(int from, int to, int cost) {
-        int count = slots.movableCount(from);
-        if (count == 0) {
-            return Slots.NONE;
-        }
+        int count = samples.start(from);
         int sample = fullSamplesLeft-- > 0 ? SAMPLE : SMALL_SAMPLE;
-        int step = (int) (STRIDE % count);
-        int place = cursors[from] % count;
         int best = Slots.NONE;
         int bestScore = Integer.MIN_VALUE;
         for (int i = 0; i < count && (i < sample || best == Slots.NONE); i++) {
-            place += place + step < count ? step : step - count;
-            int slot = slots.movable(from, place);
+            int slot = samples.next();
             int score = 2 * (slots.topicCount(slot, from) - slots.topicCount(slot, to));
-            if (score > bestScore) {
+            if (score > bestScore && isAllowed(slot, to)) {
                 score -= slots.size(slots.partition(slot)) > largeBytes ? 1 : 0;
-                if (score > bestScore && addedPrice(slot, to) <= cost && isAllowed(slot, to)) {
+                if (score > bestScore && addedPrice(slot, to) <= cost) {
                     best = slot;
                     bestScore = score;
                 }
             }
         }
-        cursors[from] = place;
         if (best != Slots.NONE) {
             slots.move(best, to);
         }

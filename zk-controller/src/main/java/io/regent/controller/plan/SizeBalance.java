@@ -10,6 +10,8 @@ import java.util.stream.IntStream;
 /**
  * Evens out bytes by moves and swaps between two brokers that differ by more than the tolerance. Each lowers the sum of the
  * squared loads, so the search ends. Whether one exists does not depend on earlier moves, so a second plan finds none.
+ * The first stages allow only those moves that bring both brokers nearer to their {@link ByteTargets}, so that few bytes pass
+ * through a third broker.
  */
 final class SizeBalance {
 
@@ -19,27 +21,53 @@ final class SizeBalance {
     /** How many of a broker's replicas are compared for one move, unless none of them can move. */
     private static final int SAMPLE = 64;
 
+    /** Sizes that agree in this many leading bits, so within a quarter, are equally good to move. */
+    private static final int SIZE_CLASS_BITS = 3;
+
+    private enum Stage {
+        /** From racks above their targets to racks below. It is first, since few replicas may be free to change racks. */
+        ACROSS_RACKS,
+        TO_TARGETS,
+        ANY_MOVE,
+        /** Swaps copy more for the same effect, so they are tried only when no move is left. */
+        SWAPS;
+
+        boolean isAimed() {
+            return this == ACROSS_RACKS || this == TO_TARGETS;
+        }
+    }
+
     private final Slots slots;
     private final int[] live;
     private final Destinations destinations;
+    private final Samples samples;
     private final long mean;
     private final long tolerance;
-    private final int[] cursors;
+    private final long[] targets;
+    private final long[] rackExcess;
+    private Stage stage = Stage.ACROSS_RACKS;
 
-    SizeBalance(Slots slots) {
+    SizeBalance(Slots slots, ByteTargets byteTargets) {
         this.slots = slots;
         live = slots.brokers.live();
         destinations = new Destinations(slots);
+        samples = new Samples(slots);
         mean = IntStream.of(live).mapToLong(slots::bytes).sum() / Math.max(1, live.length);
         tolerance = mean * TOLERANCE_PERCENT / 100;
-        cursors = new int[slots.brokers.count()];
+        targets = new long[slots.brokers.count()];
+        rackExcess = new long[targets.length];
+        for (int broker : live) {
+            targets[broker] = byteTargets.of(broker);
+            rackExcess[slots.brokers.rack(broker)] += excess(broker);
+        }
     }
 
-    /** Swaps copy more for the same effect, so they are tried only when no move is left. */
     void run(Problems problems) {
+        round(Stage.ACROSS_RACKS);
+        round(Stage.TO_TARGETS);
         boolean hasImproved = true;
         while (hasImproved) {
-            hasImproved = round(false) || round(true);
+            hasImproved = round(Stage.ANY_MOVE) || round(Stage.SWAPS);
         }
         long fullest = IntStream.of(live).mapToLong(slots::bytes).max().orElse(0);
         if (mean > 0 && fullest - mean > tolerance) {
@@ -53,33 +81,43 @@ final class SizeBalance {
         }
     }
 
-    private boolean round(boolean maySwap) {
-        boolean[][] isOpen = new boolean[cursors.length][];
-        boolean[] isDone = new boolean[cursors.length];
-        for (int from : live) {
-            isOpen[from] = reachable(from);
-        }
+    private boolean round(Stage next) {
+        stage = next;
+        boolean[][] isOpen = new boolean[targets.length][];
+        boolean[] isDone = new boolean[targets.length];
+        boolean[] hasGiven = new boolean[targets.length];
+        boolean[] all = new boolean[targets.length];
+        Arrays.fill(all, true);
         boolean hasImproved = false;
         for (int from = fullest(isDone); from != Slots.NONE; from = fullest(isDone)) {
-            int to = emptiest(isOpen[from]);
-            if (to == Slots.NONE || slots.bytes(from) - slots.bytes(to) <= tolerance) {
+            if (isOpen[from] == null) {
+                isOpen[from] = emptiest(from, all) == Slots.NONE ? all : reachable(from, all);
+            }
+            int to = emptiest(from, isOpen[from]);
+            if (to == Slots.NONE) {
                 isDone[from] = true;
-            } else if (move(from, to) || (maySwap && swap(from, to))) {
+            } else if (move(from, to) || (stage == Stage.SWAPS && swap(from, to))) {
                 hasImproved = true;
+                hasGiven[from] = true;
             } else {
                 isOpen[from][to] = false;
+                if (hasGiven[from]) {
+                    // One pass closes all edges whose last replica has left, instead of a failed search for each.
+                    isOpen[from] = reachable(from, isOpen[from]);
+                    hasGiven[from] = false;
+                }
             }
         }
         return hasImproved;
     }
 
-    private boolean[] reachable(int from) {
-        boolean[] reachable = new boolean[cursors.length];
+    private boolean[] reachable(int from, boolean[] among) {
+        boolean[] reachable = new boolean[targets.length];
         long[] seen = destinations.emptySet();
         for (int place = 0; place < slots.movableCount(from); place++) {
             if (size(slots.movable(from, place)) > 0) {
                 destinations.addNew(slots.movable(from, place), seen, to -> {
-                    reachable[to] = true;
+                    reachable[to] = among[to];
                     return true;
                 });
             }
@@ -87,24 +125,49 @@ final class SizeBalance {
         return reachable;
     }
 
+    private long excess(int broker) {
+        return slots.bytes(broker) - targets[broker];
+    }
+
+    private long height(int broker) {
+        return stage.isAimed() ? excess(broker) : slots.bytes(broker);
+    }
+
     private int fullest(boolean[] isDone) {
         int best = Slots.NONE;
+        long most = 0;
         for (int broker : live) {
-            if (!isDone[broker] && (best == Slots.NONE || slots.bytes(broker) > slots.bytes(best))) {
+            if (!isDone[broker] && height(broker) > most) {
                 best = broker;
+                most = height(broker);
             }
         }
         return best;
     }
 
-    private int emptiest(boolean[] isOpen) {
+    private int emptiest(int from, boolean[] isOpen) {
         int best = Slots.NONE;
-        for (int broker : live) {
-            if (isOpen[broker] && (best == Slots.NONE || slots.bytes(broker) < slots.bytes(best))) {
-                best = broker;
+        long least = stage.isAimed() ? 0 : Long.MAX_VALUE;
+        for (int to : live) {
+            if (isOpen[to] && height(to) < least && mayGive(from, to)) {
+                best = to;
+                least = height(to);
             }
         }
         return best;
+    }
+
+    private boolean mayGive(int from, int to) {
+        return slots.bytes(from) - slots.bytes(to) > tolerance
+                && (stage != Stage.ACROSS_RACKS
+                        || (rackExcess[slots.brokers.rack(from)] > tolerance
+                                && rackExcess[slots.brokers.rack(to)] < 0));
+    }
+
+    private void transfer(int slot, int to) {
+        rackExcess[slots.brokers.rack(slots.holder(slot))] -= size(slot);
+        rackExcess[slots.brokers.rack(to)] += size(slot);
+        slots.move(slot, to);
     }
 
     private long size(int slot) {
@@ -116,30 +179,42 @@ final class SizeBalance {
         return slots.bytes(from) - slots.bytes(to) - tolerance / 2 - 1;
     }
 
-    /** Prefers a replica that is copied anyway, then the largest that takes neither broker past the mean, else the smallest. */
+    /**
+     * Prefers a replica that is copied anyway, then the largest that takes neither broker past its target, else the smallest. Of
+     * replicas of about the same size, it takes the one that evens out its topic most.
+     */
     private boolean move(int from, int to) {
         long limit = limit(from, to);
-        long wanted = Math.min(slots.bytes(from) - mean, mean - slots.bytes(to));
+        long wanted = Math.min(excess(from), -excess(to));
         wanted = wanted > 0 ? wanted + tolerance / 2 : limit / 2;
-        int count = slots.movableCount(from);
+        long largest = stage.isAimed() ? Math.min(limit, wanted) : limit;
+        int count = samples.start(from);
         int best = Slots.NONE;
         long bestScore = Long.MIN_VALUE;
+        int bestGain = 0;
         for (int i = 0; i < count && (i < SAMPLE || best == Slots.NONE); i++) {
-            cursors[from] = cursors[from] + 1 < count ? cursors[from] + 1 : 0;
-            int slot = slots.movable(from, cursors[from]);
+            int slot = samples.next();
             long size = size(slot);
-            if (size > 0 && size <= limit) {
-                long score = (size <= wanted ? size : -size) - 2 * limit * addedCopies(slot, to);
-                if (score > bestScore && slots.mayMove(slot, to)) {
-                    best = slot;
-                    bestScore = score;
+            if (size > 0 && size <= largest) {
+                long score = (size <= wanted ? sizeClass(size) : -size) - 2 * limit * addedCopies(slot, to);
+                if (score >= bestScore && slots.mayMove(slot, to)) {
+                    int gain = slots.topicCount(slot, from) - slots.topicCount(slot, to);
+                    if (score > bestScore || gain > bestGain) {
+                        best = slot;
+                        bestScore = score;
+                        bestGain = gain;
+                    }
                 }
             }
         }
         if (best != Slots.NONE) {
-            slots.move(best, to);
+            transfer(best, to);
         }
         return best != Slots.NONE;
+    }
+
+    private static long sizeClass(long size) {
+        return size & -Math.max(1, Long.highestOneBit(size) >> (SIZE_CLASS_BITS - 1));
     }
 
     private int addedCopies(int slot, int to) {
@@ -167,8 +242,8 @@ final class SizeBalance {
             }
         }
         if (out != Slots.NONE) {
-            slots.move(out, to);
-            slots.move(back, from);
+            transfer(out, to);
+            transfer(back, from);
         }
         return out != Slots.NONE;
     }

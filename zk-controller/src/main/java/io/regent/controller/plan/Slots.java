@@ -172,22 +172,45 @@ final class Slots {
         return count;
     }
 
+    /** The most replicas that the partition has in one rack. */
+    int depth(int partition) {
+        int depth = 0;
+        for (int slot = first(partition); slot < end(partition); slot++) {
+            if (holders[slot] != NONE) {
+                depth = Math.max(depth, inRackOf(partition, holders[slot]));
+            }
+        }
+        return Math.min(depth, brokers.count());
+    }
+
     /** In bytes. What a broker loses is not credited, since space is needed before any is freed. */
     long roomLeft(int broker) {
         return Math.max(0, brokers.roomBytes(broker) - received[broker]);
     }
 
     boolean fits(int partition, int broker) {
-        return sizes[partition] <= roomLeft(broker) || !isCopy(partition, broker);
+        return brokers.roomBytes(broker) == Long.MAX_VALUE
+                || sizes[partition] <= roomLeft(broker)
+                || !isCopy(partition, broker);
     }
 
     /** Whether this live broker can take the slot, with the partition spread over the racks at least as evenly. */
     boolean mayMove(int slot, int to) {
         int partition = partitions[slot];
-        int from = holders[slot];
-        return !holds(partition, to)
-                && (brokers.rack(from) == brokers.rack(to) || inRackOf(partition, to) < inRackOf(partition, from))
-                && fits(partition, to);
+        int[] racks = brokers.racks();
+        int left = racks[holders[slot]];
+        int entered = racks[to];
+        int surplus = 0;
+        for (int other = firstSlot[partition]; other < firstSlot[partition + 1]; other++) {
+            int holder = holders[other];
+            if (holder == to) {
+                return false;
+            }
+            if (holder != NONE) {
+                surplus += racks[holder] == left ? 1 : racks[holder] == entered ? -1 : 0;
+            }
+        }
+        return surplus > 0 && fits(partition, to);
     }
 
     int movableCount(int broker) {

@@ -7,14 +7,18 @@ import io.regent.controller.plan.Layout.State;
 import io.regent.metadata.Replicas;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.admin.AdminUtils;
@@ -29,8 +33,12 @@ class PlannerScaleTest {
     private static final int OLD_BROKERS = 100;
     private static final int FACTOR = 3;
 
-    /** @param racks the racks of the first brokers, repeated for the others */
-    private record Scenario(int partitions, int perTopic, String racks, boolean drains, Goal.Measure measure) {
+    /**
+     * @param racks the racks of the first brokers, repeated for the others
+     * @param skew the standard deviation of the logarithm of the sizes
+     */
+    private record Scenario(
+            int partitions, int perTopic, String racks, boolean drains, Goal.Measure measure, int skew) {
 
         List<BrokerMetadata> brokers(int count) {
             return IntStream.range(0, count)
@@ -50,7 +58,7 @@ class PlannerScaleTest {
                         place(drains ? BROKERS : OLD_BROKERS, random).values()) {
                     layouts.add(
                             name,
-                            (long) (1e8 * Math.exp(random.nextGaussian())),
+                            (long) (1e8 * Math.exp(skew * random.nextGaussian())),
                             ids.stream().mapToInt(id -> id).toArray());
                 }
             }
@@ -88,9 +96,11 @@ class PlannerScaleTest {
         for (Goal.Measure measure : Goal.Measure.values()) {
             for (boolean drains : List.of(false, true)) {
                 for (String racks : List.of("-", "abc", "aaabbcd")) {
-                    scenarios.add(new Scenario(partitions, 100, racks, drains, measure));
+                    scenarios.add(new Scenario(partitions, 100, racks, drains, measure, 1));
                 }
-                scenarios.add(new Scenario(partitions, partitions, "abc", drains, measure));
+                scenarios.add(new Scenario(partitions, partitions / 20, "abc", drains, measure, 1));
+                scenarios.add(new Scenario(partitions, partitions, "abc", drains, measure, 1));
+                scenarios.add(new Scenario(partitions, 100, "abc", drains, measure, 3));
             }
         }
         return scenarios;
@@ -98,7 +108,7 @@ class PlannerScaleTest {
 
     @Test
     void newBrokersGetTheirShareAndNothingElseIsCopied() {
-        Layout layout = new Scenario(11_000, 110, "-", false, Goal.Measure.COUNT).layout();
+        Layout layout = new Scenario(11_000, 110, "-", false, Goal.Measure.COUNT, 1).layout();
         Proposal proposal = Planner.plan(layout, Goal.BALANCE);
 
         assertThat(proposal.copies()).isEqualTo(3000);
@@ -125,7 +135,7 @@ class PlannerScaleTest {
             long cpuNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startCpuNanos;
             System.out.printf(
                     Locale.ROOT,
-                    "%s: %d ms, CPU %d ms, %d moves, %d copies, bound %d, Kafka %d, bytes %.3f of the bound%n",
+                    "%s: %d ms, CPU %d ms, %d moves, %d copies, bound %d, Kafka %d, bytes %.3f of the bound, replicas %s, leaders %s, of one topic %s%n",
                     scenario,
                     nanos / 1_000_000,
                     cpuNanos / 1_000_000,
@@ -133,7 +143,10 @@ class PlannerScaleTest {
                     proposal.copies(),
                     proposal.copiesBound(),
                     scenario.copiesOfKafka(layout),
-                    (double) proposal.bytes() / proposal.bytesBound());
+                    (double) proposal.bytes() / proposal.bytesBound(),
+                    range(proposal, Proposal.Load::replicas),
+                    range(proposal, Proposal.Load::leaders),
+                    topicRange(TestLayouts.after(layout, proposal)));
 
             assertThat(Planner.plan(TestLayouts.after(layout, proposal), scenario.goal())
                             .moves())
@@ -142,5 +155,30 @@ class PlannerScaleTest {
                 assertThat(proposal.copies()).isLessThanOrEqualTo(proposal.copiesBound() * 11 / 10);
             }
         }
+    }
+
+    private static String range(Proposal proposal, ToIntFunction<Proposal.Load> measure) {
+        return range(proposal.brokers().values().stream()
+                .map(Proposal.BrokerChange::after)
+                .filter(load -> load.replicas() > 0)
+                .mapToInt(measure));
+    }
+
+    private static String range(IntStream counts) {
+        IntSummaryStatistics all = counts.summaryStatistics();
+        return all.getMin() + " to " + all.getMax();
+    }
+
+    /** The fewest and the most replicas that a live broker has of any one topic. */
+    private static String topicRange(Layout layout) {
+        Map<String, int[]> counts = new HashMap<>();
+        for (Partition partition : layout.partitions()) {
+            int[] ofTopic = counts.computeIfAbsent(partition.id().topic(), topic -> new int[BROKERS]);
+            partition.replicas().stream().forEach(id -> ofTopic[id]++);
+        }
+        return range(counts.values().stream()
+                .flatMapToInt(ofTopic -> IntStream.range(0, BROKERS)
+                        .filter(id -> layout.brokers().get(id).state() == State.LIVE)
+                        .map(id -> ofTopic[id])));
     }
 }

@@ -99,7 +99,11 @@ final class PlanCommand implements Callable<Integer> {
             PlanWriter.write(out, proposal.moves(), loaded.drain());
         }
         ProposalReport report = new ProposalReport(
-                loaded, proposal, bytesPerSecond, Optional.ofNullable(out).map(this::saved));
+                loaded,
+                measure,
+                proposal,
+                bytesPerSecond,
+                Optional.ofNullable(out).map(this::saved));
         access.output().result(report.lines(), report.document());
         return report.meetsGoal() ? spec.exitCodeOnSuccess() : spec.exitCodeOnExecutionException();
     }

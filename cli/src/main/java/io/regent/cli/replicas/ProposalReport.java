@@ -8,6 +8,7 @@ import io.regent.cli.common.Terminal;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
+import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import io.regent.controller.plan.Proposal;
 import io.regent.metadata.PartitionId;
@@ -26,7 +27,8 @@ import java.util.function.Function;
  *
  * @param saved empty for a dry run
  */
-record ProposalReport(PlanSource.Loaded source, Proposal proposal, long bytesPerSecond, Optional<Saved> saved) {
+record ProposalReport(
+        PlanSource.Loaded source, Goal.Measure measure, Proposal proposal, long bytesPerSecond, Optional<Saved> saved) {
     /** Enough to recognize the topics; the JSON has all. */
     private static final int MAX_EXAMPLES = 5;
 
@@ -45,8 +47,12 @@ record ProposalReport(PlanSource.Loaded source, Proposal proposal, long bytesPer
         lines.add("Copies:  " + Units.number(proposal.copies()) + " (lower bound "
                 + Units.number(proposal.copiesBound()) + ")");
         if (hasSizes()) {
-            lines.add("Bytes:   " + Units.bytes(proposal.bytes()) + " (lower bound "
-                    + Units.bytes(proposal.bytesBound()) + ")");
+            lines.add(
+                    "Bytes:   " + Units.bytes(proposal.bytes()) + " (lower bound " + Units.bytes(proposal.bytesBound())
+                            + (measure == Goal.Measure.COUNT && proposal.bytesBound() < proposal.bytes()
+                                    ? " if only the smallest replicas were copied; a plan by count does not seek them"
+                                    : "")
+                            + ")");
             lines.add("Time:    at least " + Units.duration(Duration.ofSeconds(proposal.seconds(bytesPerSecond)))
                     + " at " + Units.rate(bytesPerSecond) + " for each broker");
         } else {

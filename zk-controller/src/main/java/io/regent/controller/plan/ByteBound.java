@@ -1,7 +1,9 @@
 package io.regent.controller.plan;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -15,50 +17,66 @@ final class ByteBound {
     private final Slots slots;
     private final Brokers brokers;
 
+    private final long[] before;
+
+    /** What each live broker must gain; negative if it may lose. */
+    private final long[] lack;
+
     /** What each broker must lose. */
     private final long[] excess;
 
-    /** The live brokers of those targets whose brokers must gain in sum, and so take replicas from other racks. */
+    /** The live brokers with the lowest targets so far. Their racks must take {@link #gain} bytes from the others. */
     private final boolean[] isGaining;
 
     private long gain;
-    private long lacking;
+
     private long growth;
 
-    private ByteBound(Slots slots, ByteTargets targets, Outcome outcome) {
+    private ByteBound(Slots slots, Outcome outcome) {
         this.slots = slots;
         brokers = slots.brokers;
+        before = new long[brokers.count()];
+        lack = new long[brokers.count()];
         excess = new long[brokers.count()];
         isGaining = new boolean[brokers.count()];
         for (int broker = 0; broker < excess.length; broker++) {
-            long change = slots.bytes(broker) - outcome.change(broker).before().bytes();
+            before[broker] = outcome.change(broker).before().bytes();
+            long change = slots.bytes(broker) - before[broker];
             growth += change;
             excess[broker] = Math.max(0, -change);
         }
-        IntStream.of(brokers.live())
-                .boxed()
-                .collect(Collectors.groupingBy(targets::of))
-                .values()
-                .forEach(group -> add(group, outcome));
     }
 
     static long of(Slots slots, ByteTargets targets, Outcome outcome) {
-        ByteBound bound = new ByteBound(slots, targets, outcome);
-        return Math.max(bound.lacking, LongStream.of(bound.excess).sum() + bound.passedOn() + bound.growth);
+        ByteBound bound = new ByteBound(slots, outcome);
+        Collection<List<Integer>> groups = IntStream.of(slots.brokers.live())
+                .boxed()
+                .collect(Collectors.groupingBy(targets::of, TreeMap::new, Collectors.toList()))
+                .values();
+        groups.forEach(bound::compareWithin);
+        long passedOn = 0;
+        for (List<Integer> group :
+                groups.stream().limit(Math.max(0, groups.size() - 1)).toList()) {
+            bound.addGaining(group);
+            passedOn = Math.max(passedOn, bound.passedOn());
+        }
+        return Math.max(
+                LongStream.of(bound.lack).map(bytes -> Math.max(0, bytes)).sum(),
+                LongStream.of(bound.excess).sum() + passedOn + bound.growth);
     }
 
-    private void add(List<Integer> group, Outcome outcome) {
+    private void compareWithin(List<Integer> group) {
         LongSummaryStatistics after = group.stream().mapToLong(slots::bytes).summaryStatistics();
-        long net = 0;
         for (int broker : group) {
-            long before = outcome.change(broker).before().bytes();
-            net += after.getMin() - before;
-            lacking += Math.max(0, after.getMin() - before);
-            excess[broker] = Math.max(0, before - after.getMax());
+            lack[broker] = after.getMin() - before[broker];
+            excess[broker] = Math.max(0, before[broker] - after.getMax());
         }
-        if (net > 0) {
-            gain += net;
-            group.forEach(broker -> isGaining[broker] = true);
+    }
+
+    private void addGaining(List<Integer> group) {
+        for (int broker : group) {
+            isGaining[broker] = true;
+            gain += lack[broker];
         }
     }
 

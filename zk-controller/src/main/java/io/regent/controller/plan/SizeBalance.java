@@ -194,10 +194,10 @@ final class SizeBalance {
         int bestGain = 0;
         for (int i = 0; i < count && (i < SAMPLE || best == Slots.NONE); i++) {
             int slot = samples.next();
-            long size = size(slot);
+            long size = slots.mayMove(slot, to) ? size(slot) : 0;
             if (size > 0 && size <= largest) {
                 long score = (size <= wanted ? sizeClass(size) : -size) - 2 * limit * addedCopies(slot, to);
-                if (score >= bestScore && slots.mayMove(slot, to)) {
+                if (score >= bestScore) {
                     int gain = slots.topicCount(slot, from) - slots.topicCount(slot, to);
                     if (score > bestScore || gain > bestGain) {
                         best = slot;

@@ -118,6 +118,18 @@ class PlannerScaleTest {
     }
 
     @Test
+    void withUnevenRacksAPlanBySizeForNewBrokersIsNearItsBoundAndFinal() {
+        Scenario scenario = new Scenario(10_000, 100, "aaabbcd", false, Goal.Measure.SIZE, 1);
+        Layout layout = scenario.layout();
+        Proposal proposal = Planner.plan(layout, scenario.goal());
+
+        assertThat(proposal.bytes()).isBetween(proposal.bytesBound(), proposal.bytesBound() * 11 / 10);
+        assertThat(Planner.plan(TestLayouts.after(layout, proposal), scenario.goal())
+                        .moves())
+                .isEmpty();
+    }
+
+    @Test
     @Tag("long")
     void largePlansAreNearTheirBoundsAndFinal() {
         int partitions = Integer.getInteger("planner.partitions", 200_000);

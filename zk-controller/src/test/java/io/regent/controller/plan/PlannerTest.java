@@ -167,4 +167,15 @@ class PlannerTest {
                 .extracting(change -> change.after().replicas())
                 .containsExactly(4, 4, 0);
     }
+
+    @Test
+    void ofEquallyLargeReplicasAPlanBySizeMovesThoseThatEvenOutTheirTopics() {
+        TestLayouts layouts = new TestLayouts("--");
+        IntStream.range(0, 40).forEach(p -> layouts.add("t" + p % 5, 100, 0));
+
+        assertThat(Planner.plan(layouts.build(), BY_SIZE).moves().stream()
+                        .collect(Collectors.groupingBy(move -> move.partition().topic(), Collectors.counting()))
+                        .values())
+                .containsExactly(4L, 4L, 4L, 4L, 4L);
+    }
 }

@@ -17,8 +17,8 @@ import org.apache.kafka.clients.admin.Admin;
  * rate should be the given one. Run once, by the drill's thread.
  */
 final class DrainRun {
-    /** Half a minute for the ballast. */
-    static final long BYTES_PER_SECOND = Ballast.BYTES / 30;
+    /** Moves to a killed broker wait for it, so the ballast must last longer than both restarts, also on a slow machine. */
+    static final long BYTES_PER_SECOND = Ballast.BYTES / 45;
 
     /** Each tenth of the ballast has the drill's timeout to itself, so a short timeout does not end a drain that advances. */
     private static final int TENTHS = 10;

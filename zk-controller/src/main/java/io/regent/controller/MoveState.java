@@ -30,8 +30,7 @@ public sealed interface MoveState {
     static MoveState of(Move move, ClusterImage image) {
         PartitionId partition = move.partition();
         Optional<TopicImage> topic = image.topic(partition.topic());
-        if (topic.filter(TopicImage::isUnreadable).isPresent()
-                || image.state(partition).isUnreadable()) {
+        if (isUnreadable(partition, image)) {
             return new Blocked("its znode cannot be parsed");
         }
         Assignment assignment = image.assignment(partition);
@@ -56,6 +55,12 @@ public sealed interface MoveState {
             return new Skipped("its replicas are now " + replicas + ", not " + move.from());
         }
         return beforeStart(move, replicas, image);
+    }
+
+    /** Whether the znode of the topic or of the state cannot be parsed, so that the image does not show where a move stands. */
+    static boolean isUnreadable(PartitionId partition, ClusterImage image) {
+        return image.topic(partition.topic()).filter(TopicImage::isUnreadable).isPresent()
+                || image.state(partition).isUnreadable();
     }
 
     private static MoveState arrived(Assignment assignment) {

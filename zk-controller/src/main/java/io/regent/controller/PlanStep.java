@@ -113,12 +113,24 @@ final class PlanStep {
         boolean isUndone = last.started().contains(index)
                 && assignment.replicas().hasSameIds(move.from())
                 && !assignment.target().equals(move.to());
-        if (isUndone && head.command() != Command.CANCEL) {
+        if (state instanceof MoveState.Blocked(String reason) && MoveState.isUnreadable(move.partition(), now)) {
+            hold(index, reason);
+        } else if (isUndone && head.command() != Command.CANCEL) {
             handle(index, new MoveState.Skipped("another client has cancelled it"));
         } else if (!(state instanceof MoveState.Ready)) {
             handle(index, state);
         } else if (head.command() == Command.RUN) {
             slots.obstacle(move).ifPresentOrElse(reason -> report.waiting(move, reason), () -> begin(index));
+        }
+    }
+
+    /** Brokers may be copying, so the move keeps its throttle, and the plan does not end, until the znode is repaired. */
+    private void hold(int index, String reason) {
+        if (last.started().contains(index)) {
+            keepRunning(index, Optional.of(reason));
+        } else {
+            prepared.add(index);
+            report.waiting(moves.get(index), reason);
         }
     }
 

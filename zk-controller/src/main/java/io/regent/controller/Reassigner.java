@@ -9,6 +9,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import java.util.HashMap;
 import java.util.Map;
@@ -97,9 +98,7 @@ final class Reassigner {
         SortedMap<PartitionId, Replicas> needed = new TreeMap<>();
         int bytes = 0;
         for (Map.Entry<PartitionId, Replicas> former : formerOrders.entrySet()) {
-            Assignment assignment = builder.assignment(former.getKey());
-            if (assignment.onlyRemoves()
-                    || (assignment.isReassigning() && !assignment.origin().equals(former.getValue()))) {
+            if (isNeeded(former.getKey(), former.getValue())) {
                 bytes += FormerOrdersZnode.maxBytes(former.getKey(), former.getValue());
                 if (bytes > MAX_FORMER_ORDER_BYTES) {
                     break;
@@ -108,6 +107,14 @@ final class Reassigner {
             }
         }
         builder.edit().setOperations(builder.edit().operations().withFormerOrders(needed));
+    }
+
+    /** A znode that cannot be parsed may hold a reassignment again when it is repaired. */
+    private boolean isNeeded(PartitionId partition, Replicas former) {
+        Assignment assignment = builder.assignment(partition);
+        return assignment.onlyRemoves()
+                || (assignment.isReassigning() && !assignment.origin().equals(former))
+                || now.topic(partition.topic()).filter(TopicImage::isUnreadable).isPresent();
     }
 
     /** Whether the topic's znode still fits with what this step adds to it, by a conservative estimate. */

@@ -95,6 +95,20 @@ class PlanFailoverTest {
         assertThat(assignment()).isEqualTo(Assignment.of(TO));
     }
 
+    @Test
+    void aCancelWaitsForTheRepairOfTheTopicsZnodeAndRestoresTheOrder() {
+        failOverWhen(() -> assignment().isReassigning(), () -> {
+            String path = TopicZnode.path("a");
+            byte[] intact = TopicZnode.encode(TOPIC_ID, new Assignment[] {assignment()});
+            end(world.nodes().get(4));
+            world.zooKeeper().writeByHand(List.of(Op.setData(path, new byte[] {'{'}, -1)));
+            cancel();
+            world.clock().after(8_000, () -> world.zooKeeper().writeByHand(List.of(Op.setData(path, intact, -1))));
+        });
+        awaitEnd();
+        assertThat(assignment()).isEqualTo(Assignment.of(FROM));
+    }
+
     private boolean hasFormerOrders() {
         return world.zooKeeper().agreed().get(FormerOrdersZnode.PATH).isPresent();
     }

@@ -16,6 +16,7 @@ class LayersTest {
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
         new PackageOrder(
+                        "io.regent.broker.threads",
                         "io.regent.broker.config",
                         "io.regent.broker.plugin",
                         "io.regent.broker.metadata",

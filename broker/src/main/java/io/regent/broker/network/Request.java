@@ -2,6 +2,7 @@ package io.regent.broker.network;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -41,6 +42,10 @@ public final class Request {
 
         default boolean isConnected(Request request) {
             return true;
+        }
+
+        default Executor executor() {
+            return Runnable::run;
         }
 
         default TrafficLimits limits() {
@@ -147,6 +152,14 @@ public final class Request {
      */
     public boolean isConnected() {
         return responder.isConnected(this);
+    }
+
+    /**
+     * Runs later work for this request, such as the read of a fetch that was woken: on the connection's own thread, after the requests that
+     * it has already read, or else on a handler thread. Any thread may submit; it never blocks.
+     */
+    public Executor executor() {
+        return responder.executor();
     }
 
     public boolean isCompleted() {
@@ -267,6 +280,11 @@ public final class Request {
         @Override
         public boolean isConnected(Request part) {
             return Request.this.isConnected();
+        }
+
+        @Override
+        public Executor executor() {
+            return responder.executor();
         }
 
         @Override

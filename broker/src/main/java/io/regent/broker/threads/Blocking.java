@@ -1,0 +1,21 @@
+package io.regent.broker.threads;
+
+/** Lets code that may run on an event loop's thread announce that it will wait for a disk. Any thread. */
+public final class Blocking {
+
+    /** A thread that others depend on, unless it is replaced. */
+    public interface Replaceable {
+
+        /** Called by the thread itself. Does not block. */
+        void replace();
+    }
+
+    private Blocking() {}
+
+    /** Has another thread take over the caller's event loop until its request is handled. Does nothing on other threads. */
+    public static void begins() {
+        if (Thread.currentThread() instanceof Replaceable thread) {
+            thread.replace();
+        }
+    }
+}

@@ -38,14 +38,9 @@ public record AppendRequest(
     }
 
     /** The part for one partition. */
-    AppendRequest only(TopicPartition partition) {
+    AppendRequest only(TopicPartition partition, MemoryRecords ofPartition) {
         return new AppendRequest(
-                requiredAcks,
-                timeoutMs,
-                internalTopicsAllowed,
-                origin,
-                Map.of(partition, records.get(partition)),
-                guards);
+                requiredAcks, timeoutMs, internalTopicsAllowed, origin, Map.of(partition, ofPartition), guards);
     }
 
     /** The marker that ends a transaction, for several partitions. */

@@ -98,7 +98,10 @@ public final class Appends {
         CompletableFuture<Map<TopicPartition, PartitionResponse>> responses = awaitAcks(request, outcomes);
         for (Map.Entry<TopicPartition, Outcome> outcome : outcomes.entrySet()) {
             if (outcome.getValue().response.error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER) {
-                responses = responses.thenCombine(appendInSequence(request.only(outcome.getKey())), Appends::merged);
+                responses = responses.thenCombine(
+                        appendInSequence(
+                                request.only(outcome.getKey(), request.records().get(outcome.getKey()))),
+                        Appends::merged);
             }
         }
         return responses;
@@ -126,14 +129,14 @@ public final class Appends {
         CompletableFuture<Map<TopicPartition, PartitionResponse>> nothing = CompletableFuture.completedFuture(Map.of());
         return partitions
                 .find(id)
-                .map(partition -> new EarlyBatch(
-                        partition,
-                        refused.records().get(id).batches().iterator().next()))
-                .filter(EarlyBatch::isEarly)
-                .map(early -> {
-                    early.forgetOffsets();
+                .filter(partition ->
+                        EarlyBatch.isEarly(partition, refused.records().get(id).firstBatch()))
+                .map(partition -> {
+                    EarlyBatch early =
+                            new EarlyBatch(partition, refused.records().get(id));
+                    AppendRequest again = refused.only(id, early.records());
                     operations.holdAppend(early);
-                    return early.result().thenCompose(inSequence -> inSequence ? append(refused) : nothing);
+                    return early.result().thenCompose(inSequence -> inSequence ? append(again) : nothing);
                 })
                 .orElse(nothing);
     }

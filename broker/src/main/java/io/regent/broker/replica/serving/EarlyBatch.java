@@ -2,10 +2,13 @@ package io.regent.broker.replica.serving;
 
 import io.regent.broker.replica.DelayedOperation;
 import io.regent.broker.replica.Partition;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.MutableRecordBatch;
+import org.apache.kafka.common.record.RecordBatch;
 
 /**
  * A producer's batch that came before an earlier one. When leadership moves, the former leader refuses one batch after
@@ -18,17 +21,22 @@ final class EarlyBatch extends DelayedOperation<Boolean> {
     private static final long TIMEOUT_MS = 50;
 
     private final Partition partition;
+    private final MemoryRecords records;
     private final MutableRecordBatch batch;
 
-    EarlyBatch(Partition partition, MutableRecordBatch batch) {
+    /** @param refused is copied, since the buffer of a request is used again once its handler has returned */
+    EarlyBatch(Partition partition, MemoryRecords refused) {
         super(TIMEOUT_MS);
         this.partition = partition;
-        this.batch = batch;
+        this.records = MemoryRecords.readableRecords(
+                ByteBuffer.allocate(refused.sizeInBytes()).put(refused.buffer()).flip());
+        this.batch = records.batches().iterator().next();
+        // The refused append may have given it offsets already. A batch that a client sends begins at 0.
+        batch.setLastOffset(batch.lastOffset() - batch.baseOffset());
     }
 
-    /** The refused append has given it offsets already. A batch that a client sends begins at 0. */
-    void forgetOffsets() {
-        batch.setLastOffset(batch.lastOffset() - batch.baseOffset());
+    MemoryRecords records() {
+        return records;
     }
 
     @Override
@@ -37,14 +45,14 @@ final class EarlyBatch extends DelayedOperation<Boolean> {
     }
 
     /** Whether this broker could append it if it had the earlier ones. */
-    boolean isEarly() {
+    static boolean isEarly(Partition partition, RecordBatch batch) {
         return partition.isLeader()
                 && partition.log().filter(log -> log.producers().misses(batch)).isPresent();
     }
 
     @Override
     protected boolean isSatisfied() {
-        return !isEarly();
+        return !isEarly(partition, batch);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.regent.broker.network.memory.RequestMemory;
 import io.regent.broker.network.memory.SlowTransfers;
 import io.regent.broker.network.transport.IdleTimeout;
 import io.regent.broker.network.transport.LimitedReads;
+import io.regent.broker.network.transport.ServingLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -69,6 +70,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private final IdleTimeout idleTimeout;
 
     private ChannelHandlerContext context;
+    private ServingLoop loop;
     private Login login;
     private MemoryTurn memoryTurn;
     private ResponseWriter responseWriter;
@@ -88,6 +90,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private int sentAhead;
 
     private boolean transferCounted;
+
+    /** The requests whose responses are written, and not flushed yet. */
+    private final List<Exchange> unflushed = new ArrayList<>();
+
+    private boolean flushPending;
+
+    private volatile boolean wasQuick = true;
+
     private volatile TrafficClass traffic = TrafficClass.CLIENTS;
     private volatile int queuedResponses;
     private volatile long lastReadNs = System.nanoTime();
@@ -133,6 +143,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         this.context = added;
+        this.loop = (ServingLoop) added.channel().eventLoop();
         this.memoryTurn = new MemoryTurn(added.executor(), () -> run(this::decodeUnread));
     }
 
@@ -144,6 +155,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         context.channel().config().setAutoRead(false);
         peerIs(PeerState.of(context.channel()));
         return 0;
+    }
+
+    /** The rest of an incomplete frame, if the socket can be read straight into it; otherwise null. */
+    ByteBuf readTarget() {
+        return closing || decoder.hasTls() ? null : assembler.rest();
     }
 
     private boolean wantsBytes() {
@@ -202,11 +218,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         if (!canTakeRequest()) {
             return false;
         }
-        ByteBuffer frame = assembler.next(unread);
+        ByteBuf frame = assembler.next(unread, !transfers.isCrowded());
         if (frame != null) {
-            if (!login.intercepts(frame)) {
-                receive(frame, unread);
-            }
+            receive(frame, unread);
             memory = null;
             memoryTurn.end();
             transferEnded();
@@ -239,15 +253,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return assembler.missingBytes() > (unread == null ? 0 : unread.readableBytes());
     }
 
-    private void receive(ByteBuffer frame, ByteBuf behind) {
-        int frameBytes = frame.remaining();
-        RequestContext request = decoder.header(frame);
+    private void receive(ByteBuf frame, ByteBuf behind) {
+        try {
+            ByteBuffer bytes = frame.nioBuffer();
+            if (!login.intercepts(bytes)) {
+                add(decoder.header(bytes), frame, bytes, behind);
+            }
+        } finally {
+            frame.release();
+        }
+    }
+
+    private void add(RequestContext request, ByteBuf frame, ByteBuffer body, ByteBuf behind) {
+        int frameBytes = frame.readableBytes();
         clientId = request.clientId();
         sentAhead = behind.isReadable() && request.header.apiKey() != ApiKeys.PRODUCE
                 ? Math.max(sentAhead + 1, FrameAssembler.framesIn(behind, TrafficClass.BULK_FROM_SENT_AHEAD))
                 : 0;
         classify(request.header.apiKey(), frameBytes);
-        exchanges.add(new Exchange(this, dispatchers.of(traffic), memory, request, frameBytes, frame));
+        exchanges.add(new Exchange(this, dispatchers.of(traffic), memory, request, frame.retain(), body));
         memory.hold(frameBytes);
         // The request may have been read long ago, and may get no response.
         idleTimeout.resetReadTimeout();
@@ -325,6 +349,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                 && !(peerClosed && PeerState.hasGivenUp(isOfBroker(), System.nanoTime() - lastReadBeforeCloseNs));
     }
 
+    ServingLoop loop() {
+        return loop;
+    }
+
+    /** Whether its last request was handled in a moment, and did not wait for a disk. Any thread may call it. */
+    boolean wasQuick() {
+        return wasQuick;
+    }
+
+    /** Any thread may call it. */
+    void handled(boolean quickly) {
+        if (wasQuick != quickly) {
+            wasQuick = quickly;
+        }
+    }
+
     /** Responses that are ready and not written yet. Any thread may call it. */
     int queuedResponses() {
         return queuedResponses;
@@ -397,8 +437,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
      * again.
      */
     private void writeResponses() {
-        boolean wrote = false;
-        List<Exchange> completed = new ArrayList<>(1);
+
         boolean wasFull = !exchanges.acceptsNext();
         try {
             Exchange head = exchanges.completedHead();
@@ -409,29 +448,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                     closeAfterFlush();
                     return;
                 }
-                if (head.response() != null) {
-                    wrote = true;
-                    if (!writeChunkOf(head)) {
-                        continue;
-                    }
+                flushLater();
+                if (head.response() != null && !writeChunkOf(head)) {
+                    continue;
                 }
                 metrics.completed(head);
-                completed.add(head);
+                unflushed.add(head);
                 exchanges.removeHead();
                 transferEnded();
                 head = exchanges.completedHead();
             }
-            if (wrote) {
-                context.flush();
-            }
+
         } catch (Throwable e) {
             // Catches Errors too: otherwise the connection would hang forever.
             LOG.warn("Closing connection {}: its response cannot be sent", decoder.connectionId(), e);
             closeAfterFlush();
             return;
-        } finally {
-            // After the flush: the peer need not wait for the histograms.
-            completed.forEach(metrics::sent);
         }
         queuedResponses = exchanges.completed();
         countTransfer();
@@ -439,6 +471,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             decodeUnread();
         }
         closeIfDone();
+    }
+
+    /** The responses of one turn of the loop leave in one write. */
+    private void flushLater() {
+        if (!flushPending) {
+            flushPending = true;
+            loop.flushLater(() -> run(this::flush));
+        }
+    }
+
+    private void flush() {
+        flushPending = false;
+        context.flush();
+        // After the flush: the peer need not wait for the metrics.
+        unflushed.forEach(metrics::sent);
+        unflushed.clear();
     }
 
     /** True when the response has been written as a whole. */
@@ -596,7 +644,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     /** False if the event loop has ended. */
-    private boolean laterOnEventLoop(Runnable task) {
+    boolean laterOnEventLoop(Runnable task) {
         try {
             context.executor().execute(() -> run(task));
             return true;

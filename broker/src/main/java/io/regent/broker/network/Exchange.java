@@ -1,9 +1,11 @@
 package io.regent.broker.network;
 
+import io.netty.buffer.ByteBuf;
 import io.regent.broker.network.memory.RequestMemory;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -28,6 +30,7 @@ final class Exchange implements Request.Responder {
     private final RequestDispatcher dispatcher;
     private final RequestMemory memory;
     private final RequestContext context;
+    private final ByteBuf frame;
     private final int frameBytes;
     private final long receivedNs = System.nanoTime();
     private final AtomicBoolean holdsMemory = new AtomicBoolean(true);
@@ -52,24 +55,28 @@ final class Exchange implements Request.Responder {
     /** The remaining work of a handler, and the future that it waits for. */
     record Continuation(CompletableFuture<?> awaited, Runnable work) {}
 
-    /** @param body what follows the header in the frame */
+    /**
+     * @param frame released with the request's memory
+     * @param body what follows the header in the frame
+     */
     Exchange(
             Connection connection,
             RequestDispatcher dispatcher,
             RequestMemory memory,
             RequestContext context,
-            int frameBytes,
+            ByteBuf frame,
             ByteBuffer body) {
         this.connection = connection;
         this.dispatcher = dispatcher;
         this.memory = memory;
         this.context = context;
-        this.frameBytes = frameBytes;
+        this.frame = frame;
+        this.frameBytes = frame.readableBytes();
         this.body = body;
     }
 
     /**
-     * Parses the body. This may take long, so the request's handler thread does it.
+     * Parses the body. This may take long, so the thread that handles the request does it.
      *
      * @throws org.apache.kafka.common.errors.InvalidRequestException when the body does not fit its api key and version
      */
@@ -83,6 +90,7 @@ final class Exchange implements Request.Responder {
     /** Called when no thread needs the frame any more; later calls do nothing. */
     void releaseMemory() {
         if (holdsMemory.compareAndSet(true, false)) {
+            frame.release();
             memory.release(frameBytes);
         }
     }
@@ -138,6 +146,11 @@ final class Exchange implements Request.Responder {
     @Override
     public boolean isConnected(Request asking) {
         return connection.isConnected();
+    }
+
+    @Override
+    public Executor executor() {
+        return work -> dispatcher.followUp(connection, work);
     }
 
     @Override

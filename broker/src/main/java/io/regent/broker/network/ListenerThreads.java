@@ -8,6 +8,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.regent.broker.network.transport.ServingLoop;
 import io.regent.broker.network.transport.SocketTransport;
 import io.regent.controller.threads.EssentialThreads;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * The threads of one listener: one that accepts, and {@code num.network.threads} that serve its connections in turn. Each listener
  * has its own, since reading old segments for clients must not delay the requests of brokers.
  *
- * <p>Any thread may call it. Each event loop is a group by itself, since Netty's groups cannot change their size.
+ * <p>Any thread may call it. The event loops are in no group, since Netty's groups cannot change their size.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty closes a channel that it cannot register.
 final class ListenerThreads {
@@ -29,8 +30,9 @@ final class ListenerThreads {
     private final EssentialThreads essential = EssentialThreads.current();
     private final SocketTransport transport;
     private final ThreadFactory threads;
+    private final ThreadFactory standIns;
     private final EventLoop acceptor;
-    private final List<EventLoop> loops = new ArrayList<>();
+    private final List<ServingLoop> loops = new ArrayList<>();
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     /** A listener may be removed while the broker runs. */
     private volatile boolean ending;
@@ -40,20 +42,22 @@ final class ListenerThreads {
     ListenerThreads(ListenerSettings listener, SocketTransport transport, IdleMetrics idle) {
         String name = listener.name().value();
         this.transport = transport;
-        this.threads = idle.watching(new DefaultThreadFactory("network-" + name, true));
-        this.acceptor = newLoop(new DefaultThreadFactory("acceptor-" + name, true));
+        this.threads = watched(idle.watching(new ServingLoop.Threads("network-" + name)));
+        this.standIns = new DefaultThreadFactory("stand-in-" + name, true);
+        this.acceptor = new MultiThreadIoEventLoopGroup(
+                        1,
+                        watched(new DefaultThreadFactory("acceptor-" + name, true)),
+                        transport.ioHandlers().get())
+                .next();
         resize(listener.networkThreads());
     }
 
-    private EventLoop newLoop(ThreadFactory factory) {
-        ThreadFactory watched = task -> {
+    private ThreadFactory watched(ThreadFactory factory) {
+        return task -> {
             Thread thread = factory.newThread(task);
             essential.watch(thread, () -> !ending);
             return thread;
         };
-        return new MultiThreadIoEventLoopGroup(
-                        1, watched, transport.ioHandlers().get())
-                .next();
     }
 
     EventLoop acceptor() {
@@ -72,11 +76,11 @@ final class ListenerThreads {
             return;
         }
         while (loops.size() < size) {
-            loops.add(newLoop(threads));
+            loops.add(new ServingLoop(threads, standIns, transport.ioHandlers().get()));
         }
         while (loops.size() > size) {
-            EventLoop surplus = loops.removeLast();
-            surplus.execute(() -> essential.release(Thread.currentThread()));
+            ServingLoop surplus = loops.removeLast();
+            surplus.execute(() -> essential.release(surplus.thread()));
             connections
                     .close(connection -> connection.eventLoop().equals(surplus))
                     .addListener(closed -> shutDown(surplus));

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One decoded request, to be completed exactly once.
  *
- * <p>Any thread may respond; the server sends the responses of a connection in the order of its requests. Records inside
- * the body stay valid for as long as they are referenced.
+ * <p>Any thread may respond; the server sends the responses of a connection in the order of its requests. The records of a
+ * Produce are valid only until its handler and its continuations have returned.
  */
 public final class Request {
     /** Receives the outcome: one of the first three methods is called, once per request, from any thread. */

@@ -1,6 +1,7 @@
 package io.regent.broker.network;
 
 import io.regent.broker.network.decode.RequestSanityCheck;
+import io.regent.broker.network.login.SecuritySettings;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -60,6 +61,10 @@ final class RequestDecoder {
     /** Whether the connection may be a broker's. Its requests then have {@code fromPrivilegedListener}. */
     boolean isPrivileged() {
         return privileged;
+    }
+
+    boolean hasTls() {
+        return SecuritySettings.hasTls(protocol);
     }
 
     String connectionId() {

@@ -1,66 +1,62 @@
 package io.regent.broker.network;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.regent.broker.network.transport.ServingLoop;
+import io.regent.broker.threads.Blocking;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Runs the handler for one {@link TrafficClass}, on threads that exist only while they are needed.
+ * Runs the handler for one {@link TrafficClass}, on its {@link HandlerThreads}, or for a quick request on the
+ * thread that has read it.
  *
  * <p>At most {@code queued.max.requests} requests wait for a thread. A connection that finds the queue full is parked,
  * and resumed when a thread has taken a request. Each connection is parked at most once at a time. Any thread may call
  * it; it never blocks.
  */
 final class RequestDispatcher {
-    private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
-    private static final long IDLE_THREAD_SECONDS = 60;
-    private static final long CLOSE_TIMEOUT_MS = 5_000;
+
+    /** Larger batches take about a millisecond, for which the other connections of a loop should not wait. */
+    private static final int MAX_QUICK_PRODUCE_BYTES = 256 * 1024;
+
+    /** About 500 partitions. */
+    private static final int MAX_QUICK_BYTES = 16 * 1024;
+
+    /** After a request that took longer, its connection's next one goes to a handler thread. */
+    private static final long MAX_QUICK_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final TrafficClass traffic;
     private final RequestHandler handler;
     private final int maxQueued;
-    private final ThreadPoolExecutor threads;
+    private final HandlerThreads threads;
     private final AtomicInteger queued = new AtomicInteger();
     private final LongAdder busyNanos = new LongAdder();
     private final Queue<Connection> parked = new ConcurrentLinkedQueue<>();
+    private volatile boolean stopped;
 
     RequestDispatcher(TrafficClass traffic, RequestHandler handler, int maxQueued) {
         this.traffic = traffic;
         this.handler = handler;
         this.maxQueued = maxQueued;
-        this.threads = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_THREAD_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("request-handler-" + traffic.name().toLowerCase(Locale.ROOT), true));
-        threads.allowCoreThreadTimeOut(true);
+        this.threads = new HandlerThreads("request-handler-" + traffic.name().toLowerCase(Locale.ROOT));
     }
 
-    /** Changes the number of handler threads; surplus threads end after their current request. */
-    synchronized void resize(int ioThreads) {
-        if (ioThreads > threads.getMaximumPoolSize()) {
-            threads.setMaximumPoolSize(ioThreads);
-            threads.setCorePoolSize(ioThreads);
-        } else {
-            threads.setCorePoolSize(ioThreads);
-            threads.setMaximumPoolSize(ioThreads);
-        }
+    void resize(int ioThreads) {
+        threads.resize(ioThreads);
     }
 
-    /** False when the queue is full; the connection's {@code resume} is then called once there is room. */
+    /** False when the queue is full; the connection's {@code resume} is then called once there is room. On the connection's loop only. */
     boolean submit(Exchange exchange) {
+        if (isQuick(exchange)) {
+            exchange.connection().loop().add(new Handling(exchange));
+            return true;
+        }
         if (queued.incrementAndGet() > maxQueued) {
             queued.decrementAndGet();
             parked.add(exchange.connection());
@@ -70,12 +66,76 @@ final class RequestDispatcher {
             }
             return false;
         }
-        try {
-            threads.execute(() -> run(exchange));
-        } catch (RejectedExecutionException closed) {
-            queued.decrementAndGet();
-        }
+        new Handling(exchange).enqueue();
         return true;
+    }
+
+    private boolean isQuick(Exchange exchange) {
+        ApiKeys key = exchange.apiKey();
+        return handler.isQuick(key)
+                && exchange.frameBytes() <= (key == ApiKeys.PRODUCE ? MAX_QUICK_PRODUCE_BYTES : MAX_QUICK_BYTES)
+                && traffic != TrafficClass.BULK
+                && exchange.connection().wasQuick()
+                && exchange.connection().loop().takesJobs();
+    }
+
+    /** The first call of a request's handler. */
+    private final class Handling implements ServingLoop.Job, Runnable {
+        private final Exchange exchange;
+
+        Handling(Exchange exchange) {
+            this.exchange = exchange;
+        }
+
+        @Override
+        public void runHere() {
+            if (stopped) {
+                exchange.releaseMemory();
+            } else {
+                var unused = step(exchange, () -> handle(exchange));
+            }
+        }
+
+        /** This may exceed the limit of the queue, by one request for each connection. */
+        @Override
+        public void runElsewhere() {
+            queued.incrementAndGet();
+            enqueue();
+        }
+
+        void enqueue() {
+            if (!threads.execute(this, handler.isQuick(exchange.apiKey()))) {
+                queued.decrementAndGet();
+                exchange.releaseMemory();
+            }
+        }
+
+        @Override
+        public void run() {
+            queued.decrementAndGet();
+            resumeOne();
+            busyNanos.add(step(exchange, () -> handle(exchange)));
+            LockSupport.parkNanos(traffic.pauseNs(exchange.handledNanos(), queued.get()));
+        }
+    }
+
+    /** See {@link Request#executor}. */
+    void followUp(Connection connection, Runnable work) {
+        ServingLoop.Job job = new ServingLoop.Job() {
+            @Override
+            public void runHere() {
+                work.run();
+            }
+
+            @Override
+            public void runElsewhere() {
+                var unused = threads.execute(work, true);
+            }
+        };
+        if (!connection.wasQuick()
+                || !connection.laterOnEventLoop(() -> connection.loop().add(job))) {
+            job.runElsewhere();
+        }
     }
 
     /** Resumes the connection that has been parked longest, if any. */
@@ -95,33 +155,35 @@ final class RequestDispatcher {
         return busyNanos.sum();
     }
 
-    private void run(Exchange exchange) {
-        queued.decrementAndGet();
-        resumeOne();
-        run(exchange, () -> handle(exchange));
-        LockSupport.parkNanos(traffic.pauseNs(exchange.handledNanos(), queued.get()));
-    }
-
-    /** A request stays in progress until its continuation returns. */
-    private void run(Exchange exchange, Runnable step) {
+    /**
+     * A request stays in progress until its continuation returns.
+     *
+     * @return how long the step took, in nanoseconds
+     */
+    private long step(Exchange exchange, Runnable step) {
+        long tookNs;
         exchange.handlingStarted();
         try {
             step.run();
         } finally {
-            busyNanos.add(exchange.handlingEnded());
-            exchange.takeContinuation().ifPresentOrElse(continuation -> continueLater(exchange, continuation), () -> {
+            tookNs = exchange.handlingEnded();
+            exchange.connection().handled(!Blocking.takeAnnouncement() && tookNs <= MAX_QUICK_NS);
+            Optional<Exchange.Continuation> continuation = exchange.takeContinuation();
+            if (continuation.isPresent()) {
+                continueLater(exchange, continuation.get());
+            } else {
                 exchange.releaseMemory();
                 exchange.connection().handlerReturned(exchange);
-            });
+            }
         }
+        return tookNs;
     }
 
     private void continueLater(Exchange exchange, Exchange.Continuation continuation) {
         var unused = continuation.awaited().whenComplete((done, failure) -> {
-            try {
-                threads.execute(() -> run(exchange, continuation.work()));
-            } catch (RejectedExecutionException closed) {
-                LOG.debug("Dropped the continuation of a request: the server is closed");
+            if (!threads.execute(
+                    () -> busyNanos.add(step(exchange, continuation.work())), handler.isQuick(exchange.apiKey()))) {
+                exchange.releaseMemory();
             }
         });
     }
@@ -142,25 +204,18 @@ final class RequestDispatcher {
         }
     }
 
-    /**
-     * Drops queued requests and takes no more. It interrupts no thread: an interrupt
-     * closes the file channel of a thread that reads or writes a log.
-     */
+    /** Drops queued requests and takes no more. */
     void stop() {
-        threads.getQueue().clear();
-        threads.shutdown();
+        stopped = true;
+        for (Runnable task : threads.stop()) {
+            if (task instanceof Handling handling) {
+                handling.exchange.releaseMemory();
+            }
+        }
     }
 
     /** Waits a bounded time for the requests being handled. */
     void awaitStopped() {
-        try {
-            if (!threads.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn(
-                        "Requests are still in progress after {} ms; continuing the shutdown without waiting for them",
-                        CLOSE_TIMEOUT_MS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        threads.awaitStopped();
     }
 }

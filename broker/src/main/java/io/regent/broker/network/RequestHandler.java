@@ -10,7 +10,7 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 /**
  * Handles the requests that the server has decoded.
  *
- * <p>{@link #handle} is called on one of the {@code num.io.threads} threads, one request at a time per connection
+ * <p>{@link #handle} is called on one of the {@code num.io.threads} threads or, see {@link #isQuick}, on a network thread; one request at a time per connection
  * and in order of arrival. It must not block for long: requests that have to wait get their response later, from any thread.
  */
 @FunctionalInterface
@@ -19,6 +19,11 @@ public interface RequestHandler {
      * Responds to the request now or later, exactly once. If this method throws, the request type's error response is sent.
      */
     void handle(Request request);
+
+    /** Whether small requests of this type usually take microseconds, so that passing them to another thread would cost more than handling them. One that takes long is assumed to wait for a disk. */
+    default boolean isQuick(ApiKeys key) {
+        return false;
+    }
 
     /** What an ApiVersions request gets before a SASL login, when no request is handled yet. */
     default ApiVersionsResponse apiVersions() {

@@ -40,10 +40,13 @@ public final class RequestServer implements AutoCloseable {
     private static final long IDLE_INTERVAL_MS = 1_000;
     private static final int ALLOCATOR_PAGE_BYTES = 8192;
     /**
-     * Makes chunks of 512 KiB (page size times 2 to this power): a read takes 64 KiB, and an idle broker keeps two
-     * chunks.
+     * Makes chunks of 4 MiB (page size times 2 to this power). Netty frees a chunk that becomes empty if a quarter of it was used, and
+     * the next one costs page faults. Memory that is never used is not resident.
      */
-    private static final int ALLOCATOR_MAX_ORDER = 6;
+    private static final int ALLOCATOR_MAX_ORDER = 9;
+
+    /** How many small buffers of each size a network thread keeps, so that it takes no lock for them. */
+    private static final int CACHED_BUFFERS = 32;
 
     /** A quarter, since a frame is copied when it is complete, and for a moment takes twice its size. */
     private static final int TRANSFERS_SHARE_OF_HEAP = 4;
@@ -91,7 +94,8 @@ public final class RequestServer implements AutoCloseable {
     /** Only TLS takes buffers on the heap, where the JDK's ciphers work without copies. */
     private static PooledByteBufAllocator allocator(int threads) {
         int arenas = Math.min(2, threads);
-        return new PooledByteBufAllocator(true, arenas, arenas, ALLOCATOR_PAGE_BYTES, ALLOCATOR_MAX_ORDER, 0, 0, false);
+        return new PooledByteBufAllocator(
+                true, arenas, arenas, ALLOCATOR_PAGE_BYTES, ALLOCATOR_MAX_ORDER, CACHED_BUFFERS, 0, false);
     }
 
     /** Sets the SCRAM users and delegation tokens that may log in; before {@link #bind}. */
@@ -282,9 +286,9 @@ public final class RequestServer implements AutoCloseable {
         LOG.info("Closed listener {} and its connections", name.value());
     }
 
-    /** Direct memory of the connections' buffers, pooled or in use. */
+    /** Direct memory of the connections' buffers that are in use. */
     long directMemoryBytes() {
-        return allocator.metric().usedDirectMemory();
+        return allocator.pinnedDirectMemory();
     }
 
     /** Memory of the requests that are not handled yet, without incomplete ones. */
@@ -326,7 +330,7 @@ public final class RequestServer implements AutoCloseable {
                 .setKeepAlive(true)
                 .setAllowHalfClosure(true)
                 .setAllocator(allocator)
-                .setRecvByteBufAllocator(new LimitedReads(connection::maxReadBytes))
+                .setRecvByteBufAllocator(new LimitedReads(connection::maxReadBytes, connection::readTarget))
                 .setMessageSizeEstimator(OutboundSizeEstimator.ESTIMATOR);
         if (settings.socketSendBufferBytes() > 0) {
             config.setSendBufferSize(settings.socketSendBufferBytes());

@@ -31,8 +31,10 @@ enum TrafficClass {
     /** A request that waited for a disk has used no processor. */
     private static final long MAX_PAUSE_NS = 100_000_000;
 
-    /** The client ids of Kafka's and Regent's followers, and of Regent's other connections between nodes. */
-    private static final Pattern BROKER_CLIENT_ID = Pattern.compile("broker-\\d+-.*|regent-heartbeat");
+    /** Followed by a broker id, it begins the client ids of Kafka's and Regent's followers, and of Regent's other connections between nodes. */
+    private static final String BROKER_PREFIX = "broker-";
+
+    private static final String HEARTBEAT_CLIENT_ID = "regent-heartbeat";
 
     /** A controller's client id is its broker id. */
     private static final Pattern CONTROLLER_CLIENT_ID = Pattern.compile("\\d+");
@@ -64,9 +66,21 @@ enum TrafficClass {
             return false;
         }
         return key.clusterAction
-                || BROKER_CLIENT_ID.matcher(clientId).matches()
+                || isOfBroker(clientId)
                 || (key == ApiKeys.API_VERSIONS
                         && CONTROLLER_CLIENT_ID.matcher(clientId).matches());
+    }
+
+    /** Without a regular expression, since it runs for each Fetch. */
+    private static boolean isOfBroker(String clientId) {
+        if (!clientId.startsWith(BROKER_PREFIX)) {
+            return clientId.equals(HEARTBEAT_CLIENT_ID);
+        }
+        int end = BROKER_PREFIX.length();
+        while (end < clientId.length() && Character.isDigit(clientId.charAt(end))) {
+            end++;
+        }
+        return end > BROKER_PREFIX.length() && clientId.startsWith("-", end);
     }
 
     static boolean isFromBroker(RequestContext request) {

@@ -10,12 +10,24 @@ public final class Blocking {
         void replace();
     }
 
+    private static final ThreadLocal<Boolean> ANNOUNCED = ThreadLocal.withInitial(() -> false);
+
     private Blocking() {}
 
     /** Has another thread take over the caller's event loop until its request is handled. Does nothing on other threads. */
     public static void begins() {
+        ANNOUNCED.set(true);
         if (Thread.currentThread() instanceof Replaceable thread) {
             thread.replace();
         }
+    }
+
+    /** Whether this thread has called {@link #begins} since its last call of this method. */
+    public static boolean takeAnnouncement() {
+        boolean announced = ANNOUNCED.get();
+        if (announced) {
+            ANNOUNCED.set(false);
+        }
+        return announced;
     }
 }

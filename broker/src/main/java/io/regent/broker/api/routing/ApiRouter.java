@@ -36,6 +36,11 @@ public final class ApiRouter implements RequestHandler {
         return RequestHandler.versionsOf(handlers.keySet());
     }
 
+    @Override
+    public boolean isQuick(ApiKeys key) {
+        return key == ApiKeys.PRODUCE || key == ApiKeys.FETCH;
+    }
+
     /** A request whose api key has no handler closes the connection, as Kafka does with keys it has not enabled. */
     @Override
     public void handle(Request request) {

@@ -1,6 +1,8 @@
 package io.regent.broker.network.decode;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,14 +13,23 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Splits the byte stream of one connection into frames: a size of four bytes, then as many bytes.
  *
- * <p>Confined to the connection's event loop. A frame is copied to the heap, so records parsed from it stay valid as
- * long as they are referenced. Until it is complete, its bytes are kept in blocks of at most twice their
- * number, so a client cannot make the broker allocate memory by announcing a large size.
+ * <p>Confined to the connection's event loop. A Produce stays in pooled direct memory, from which its records go to the log's file without
+ * another copy. Other frames are copied to the heap, since their handlers keep parts of them. An incomplete frame takes at most
+ * {@value #RESERVED_PER_RECEIVED} times the bytes that have arrived, so a client cannot make the broker allocate memory by announcing a large size.
  */
 public final class FrameAssembler {
     private static final int SIZE_BYTES = Integer.BYTES;
     /** One socket read. Blocks are outside the heap, where those of slow clients would make each collection long. */
     private static final int BLOCK_BYTES = 64 * 1024;
+
+    /** Twice the default limit of producers. Larger requests are rare, and would not fit the allocator's chunks. */
+    private static final int MAX_POOLED_BYTES = 2 * 1024 * 1024;
+
+    /** One full read is enough to reserve the memory for a producer's largest usual request. */
+    private static final int RESERVED_PER_RECEIVED = 16;
+
+    /** A frame that stays in its read buffer keeps all of that buffer, so it must be a good part of it. */
+    private static final int READ_BUFFER_PER_FRAME = 4;
 
     /** Networks do not split a frame into pieces smaller than this. */
     private static final int TINY_PIECE_BYTES = 64;
@@ -34,6 +45,9 @@ public final class FrameAssembler {
     private int bufferedBytes;
     private int filled;
     private int tinyPieces;
+
+    /** The buffer that {@link #rest} has returned last, whose bytes are in their place already. Not owned. */
+    private ByteBuf inPlace;
 
     public FrameAssembler(int maxFrameBytes) {
         this(1, maxFrameBytes, "socket.request.max.bytes");
@@ -53,23 +67,87 @@ public final class FrameAssembler {
     /**
      * Consumes bytes from {@code in} up to the end of the next frame.
      *
-     * @return the frame without its size, or null when more bytes are needed
+     * @param mayReserve whether there is memory to spare for the missing part of a frame
+     * @return the frame without its size, which the caller must release; null when more bytes are needed
      * @throws InvalidReceiveException when the size is invalid; the stream cannot be read any further
      */
+    public ByteBuf next(ByteBuf in, boolean mayReserve) {
+        return next(in, true, mayReserve);
+    }
+
+    /** The same for the frames of a login, which are always on the heap and need no release. */
     public ByteBuffer next(ByteBuf in) {
+        ByteBuf frame = next(in, false, false);
+        return frame == null ? null : frame.nioBuffer();
+    }
+
+    private ByteBuf next(ByteBuf in, boolean mayPool, boolean mayReserve) {
         tinyPieces = in.readableBytes() < TINY_PIECE_BYTES ? tinyPieces + 1 : 0;
         if (sizeBytesSeen < SIZE_BYTES && !readSize(in)) {
             return null;
         }
+        boolean isPooled = mayPool && isPooled(in);
         if (in.readableBytes() < size - filled) {
-            keep(in);
+            if (isPooled && mayReserve && size / RESERVED_PER_RECEIVED <= filled + in.readableBytes()) {
+                reserve(in.alloc());
+            }
+            keep(in, in.readableBytes());
             return null;
         }
+        ByteBuf frame = isPooled ? completePooled(in) : completeOnHeap(in);
+        discard();
+        return frame;
+    }
+
+    private boolean isPooled(ByteBuf in) {
+        return size >= Short.BYTES
+                && size <= MAX_POOLED_BYTES
+                && filled + in.readableBytes() >= Short.BYTES
+                && apiKeyId(in) == ApiKeys.PRODUCE.id;
+    }
+
+    private ByteBuf completePooled(ByteBuf in) {
+        if (filled == 0 && in.isDirect() && size >= in.capacity() / READ_BUFFER_PER_FRAME) {
+            return in.readRetainedSlice(size);
+        }
+        reserve(in.alloc());
+        keep(in, size - filled);
+        return blocks.removeFirst();
+    }
+
+    private ByteBuf completeOnHeap(ByteBuf in) {
         ByteBuffer complete = ByteBuffer.allocate(size);
         blocks.forEach(block -> complete.put(block.nioBuffer()));
         in.readBytes(complete.array(), filled, size - filled);
-        discard();
-        return complete.rewind();
+        return Unpooled.wrappedBuffer(complete.array());
+    }
+
+    private boolean isReserved() {
+        return blocks.size() == 1 && bufferedBytes == size;
+    }
+
+    /** Replaces the blocks by one for the whole frame. */
+    private void reserve(ByteBufAllocator allocator) {
+        if (!isReserved()) {
+            ByteBuf whole = allocator.directBuffer(size, size);
+            blocks.forEach(whole::writeBytes);
+            blocks.forEach(ByteBuf::release);
+            blocks.clear();
+            blocks.add(whole);
+            bufferedBytes = size;
+        }
+    }
+
+    /**
+     * An empty buffer over the missing part of the frame, to read the socket into and pass to {@link #next}; the caller must release it.
+     * Null unless the frame's memory is reserved.
+     */
+    public ByteBuf rest() {
+        // Not a pooled slice, whose object could come back as another buffer.
+        inPlace = isReserved()
+                ? blocks.getFirst().retain().slice(filled, size - filled).clear()
+                : null;
+        return inPlace;
     }
 
     /** Frees the unfinished frame; required when the connection closes. */
@@ -81,6 +159,7 @@ public final class FrameAssembler {
         bufferedBytes = 0;
         filled = 0;
         tinyPieces = 0;
+        inPlace = null;
     }
 
     /** How many frames begin in these bytes, up to {@code max}. It consumes nothing. */
@@ -117,8 +196,12 @@ public final class FrameAssembler {
         if (!readSize(in) || filled + in.readableBytes() < Short.BYTES) {
             return Optional.empty();
         }
-        int id = (byteAt(0, in) << Byte.SIZE) | byteAt(1, in);
+        int id = apiKeyId(in);
         return ApiKeys.hasId(id) ? Optional.of(ApiKeys.forId(id)) : Optional.empty();
+    }
+
+    private int apiKeyId(ByteBuf in) {
+        return (byteAt(0, in) << Byte.SIZE) | byteAt(1, in);
     }
 
     private int byteAt(int index, ByteBuf in) {
@@ -150,18 +233,25 @@ public final class FrameAssembler {
         return true;
     }
 
-    private void keep(ByteBuf in) {
-        while (in.isReadable()) {
+    @SuppressWarnings("ReferenceEquality") // Buffers with equal bytes are equal.
+    private void keep(ByteBuf in, int count) {
+        int end = filled + count;
+        while (filled < end) {
             if (filled == bufferedBytes) {
                 // The first block has room for the api key.
-                int bytes = Math.min(
-                        size - filled, Math.clamp(Math.max(in.readableBytes(), filled), Short.BYTES, BLOCK_BYTES));
+                int bytes =
+                        Math.min(size - filled, Math.clamp(Math.max(end - filled, filled), Short.BYTES, BLOCK_BYTES));
                 blocks.add(in.alloc().directBuffer(bytes, bytes));
                 bufferedBytes += bytes;
             }
             ByteBuf block = blocks.getLast();
-            int taken = Math.min(block.writableBytes(), in.readableBytes());
-            block.writeBytes(in, taken);
+            int taken = Math.min(block.writableBytes(), end - filled);
+            if (in == inPlace) {
+                block.writerIndex(block.writerIndex() + taken);
+                in.skipBytes(taken);
+            } else {
+                block.writeBytes(in, taken);
+            }
             filled += taken;
         }
     }

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Lets a connection limit each read from its socket, down to nothing. Confined to the connection's event loop.
@@ -17,11 +18,23 @@ public final class LimitedReads extends AdaptiveRecvByteBufAllocator {
     /** Reads from one socket before the next one has its turn; Netty's default for sockets. */
     private static final int MAX_READS_IN_A_ROW = 16;
 
-    private final IntSupplier maxBytes;
+    /** Enough for a request with a batch of 64 KiB. */
+    private static final int MAX_BUFFER_BYTES = 128 * 1024;
 
-    /** @param maxBytes called before each read; it must disable auto-read before it returns 0 */
-    public LimitedReads(IntSupplier maxBytes) {
+    private static final int MIN_BUFFER_BYTES = 64;
+    private static final int FIRST_BUFFER_BYTES = 2048;
+
+    private final IntSupplier maxBytes;
+    private final Supplier<ByteBuf> target;
+
+    /**
+     * @param maxBytes called before each read; it must disable auto-read before it returns 0
+     * @param target the buffer to read into; null for a new one
+     */
+    public LimitedReads(IntSupplier maxBytes, Supplier<ByteBuf> target) {
+        super(MIN_BUFFER_BYTES, FIRST_BUFFER_BYTES, MAX_BUFFER_BYTES);
         this.maxBytes = maxBytes;
+        this.target = target;
         maxMessagesPerRead(MAX_READS_IN_A_ROW);
     }
 
@@ -41,7 +54,8 @@ public final class LimitedReads extends AdaptiveRecvByteBufAllocator {
         public ByteBuf allocate(ByteBufAllocator allocator) {
             int bytes = Math.min(guess(), maxBytes.getAsInt());
             skipped = bytes == 0;
-            return skipped ? Unpooled.EMPTY_BUFFER : allocator.ioBuffer(bytes);
+            ByteBuf given = skipped ? Unpooled.EMPTY_BUFFER : target.get();
+            return given == null ? allocator.ioBuffer(bytes) : given;
         }
 
         /** The native transport reports a read into an empty buffer as the end of the stream. */

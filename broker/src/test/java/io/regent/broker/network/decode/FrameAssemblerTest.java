@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import org.apache.kafka.common.network.InvalidReceiveException;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,11 @@ class FrameAssemblerTest {
     private static final int MAX_BYTES = 100 * 1024 * 1024;
 
     private final FrameAssembler assembler = new FrameAssembler(MAX_BYTES);
+
+    @AfterEach
+    void discardUnfinishedFrame() {
+        assembler.discard();
+    }
 
     @Test
     void aFrameIsTheSameHoweverItsBytesArrive() {
@@ -71,5 +77,6 @@ class FrameAssemblerTest {
         assertThat(slow.trickles()).isTrue();
         slow.next(Unpooled.wrappedBuffer(new byte[500]));
         assertThat(slow.trickles()).isFalse();
+        slow.discard();
     }
 }

@@ -1,0 +1,263 @@
+package io.regent.broker.network.transport;
+
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.regent.broker.threads.Blocking;
+import io.regent.controller.threads.EssentialThreads;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An event loop that also runs short jobs, such as a small Produce, and flushes its connections once a turn. A turn reads the sockets
+ * that are ready, runs the jobs that this has brought, and flushes.
+ *
+ * <p>Any job may block on a disk. So the loop's thread gives up the loop for the length of each job, and counts as any other thread
+ * meanwhile. If a job takes long, or announces that it will, a stand-in takes the loop over until the job ends. The stand-in runs no jobs,
+ * so it never blocks.
+ */
+public final class ServingLoop extends SingleThreadIoEventLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(ServingLoop.class);
+
+    /** The stand-in takes over after one to two such intervals. Each costs a wake-up while jobs run. */
+    static final long WATCH_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** A job that has waited this long shows that one thread is not enough. It also bounds the time between two reads of the sockets. */
+    static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** A long turn flushes at this interval, so that clients can work while it lasts. */
+    private static final long FLUSH_NS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    private static final long HANDED_OVER = Long.MIN_VALUE;
+
+    /** Work that is cheaper on this thread than on another. Exactly one of its methods is called. */
+    public interface Job {
+
+        /** Does the work. The calling thread does not own the loop meanwhile. */
+        void runHere();
+
+        /** Passes the work to another thread. Called on the loop; must not block. */
+        void runElsewhere();
+    }
+
+    private record Queued(Job job, long sinceNs) {}
+
+    // Confined to the owner.
+    private final Queue<Queued> jobs = new ArrayDeque<>();
+    private final Queue<Runnable> flushes = new ArrayDeque<>();
+
+    /** Null while the loop's thread runs a job and the stand-in has not taken over. */
+    private volatile Thread owner;
+
+    /** The number of the job that runs; its negative after it; or {@link #HANDED_OVER}. The thread that changes it from a job's number decides who owns the loop. */
+    private final AtomicLong running = new AtomicLong();
+
+    /** Confined to the loop's thread. */
+    private long jobCount = 1;
+
+    private Thread thread;
+    private final Thread standIn;
+    private volatile boolean standInSleeps;
+    private volatile boolean wantedBack;
+    private final Semaphore givenBack = new Semaphore(0);
+
+    /** Makes the threads of loops. */
+    public static final class Threads extends DefaultThreadFactory {
+        public Threads(String name) {
+            super(name, true);
+        }
+
+        @Override
+        protected Thread newThread(Runnable task, String name) {
+            return new LoopThread(threadGroup, task, name);
+        }
+    }
+
+    private static final class LoopThread extends FastThreadLocalThread implements Blocking.Replaceable {
+        private ServingLoop loop;
+
+        LoopThread(ThreadGroup group, Runnable task, String name) {
+            super(group, task, name);
+        }
+
+        @Override
+        public void replace() {
+            loop.handOver();
+        }
+    }
+
+    /** @param threads must get its threads from {@link Threads} */
+    public ServingLoop(ThreadFactory threads, ThreadFactory standIns, IoHandlerFactory io) {
+        super(null, threads, io);
+        this.standIn = standIns.newThread(this::watch);
+    }
+
+    @Override
+    public boolean inEventLoop(Thread thread) {
+        return thread == owner;
+    }
+
+    /** The loop's own thread. On the loop only. */
+    public Thread thread() {
+        return thread;
+    }
+
+    /** Whether a job would probably run here. On the loop only. */
+    public boolean takesJobs() {
+        return owner != standIn && !isShuttingDown();
+    }
+
+    /** Runs the job after those that wait. On the loop only. */
+    public void add(Job job) {
+        if (takesJobs()) {
+            jobs.add(new Queued(job, System.nanoTime()));
+        } else {
+            job.runElsewhere();
+        }
+    }
+
+    /** Runs this at the end of the turn, before the loop waits. On the loop only. */
+    public void flushLater(Runnable flush) {
+        flushes.add(flush);
+    }
+
+    @Override
+    protected boolean hasTasks() {
+        return super.hasTasks() || !jobs.isEmpty() || !flushes.isEmpty();
+    }
+
+    @Override
+    protected void run() {
+        thread = Thread.currentThread();
+        ((LoopThread) thread).loop = this;
+        owner = thread;
+        ioHandler().initialize();
+        standIn.start();
+        var unused = terminationFuture().addListener(ended -> LockSupport.unpark(standIn));
+        do {
+            turn();
+        } while (!confirmShutdown());
+    }
+
+    private void turn() {
+        runIo();
+        if (isShuttingDown()) {
+            ioHandler().prepareToDestroy();
+        }
+        runAllTasks(MAX_WAIT_NS);
+        long startNs = System.nanoTime();
+        long flushedNs = startNs;
+        // After the time is up, only jobs that go elsewhere are taken.
+        for (long nowNs = startNs;
+                !jobs.isEmpty() && (nowNs - startNs < MAX_WAIT_NS || !runsHere(jobs.peek(), nowNs));
+                nowNs = System.nanoTime()) {
+            Queued next = jobs.remove();
+            if (runsHere(next, nowNs)) {
+                runWithoutLoop(next.job());
+            } else {
+                next.job().runElsewhere();
+            }
+            boolean isFlushDue = nowNs - flushedNs >= FLUSH_NS;
+            if (jobs.isEmpty() || isFlushDue) {
+                // These deliver the jobs' responses, and may add jobs: a connection's next request, or a fetch that was
+                // woken.
+                runAllTasks(MAX_WAIT_NS);
+            }
+            if (isFlushDue) {
+                flush();
+                flushedNs = nowNs;
+            }
+        }
+        flush();
+    }
+
+    private boolean runsHere(Queued queued, long nowNs) {
+        return takesJobs() && nowNs - queued.sinceNs() < MAX_WAIT_NS;
+    }
+
+    private void flush() {
+        for (Runnable next = flushes.poll(); next != null; next = flushes.poll()) {
+            safeExecute(next);
+        }
+    }
+
+    private void runWithoutLoop(Job job) {
+        long number = ++jobCount;
+        owner = null;
+        running.set(number);
+        if (standInSleeps) {
+            standInSleeps = false;
+            LockSupport.unpark(standIn);
+        }
+        try {
+            job.runHere();
+        } catch (Throwable e) {
+            LOG.error("Unexpected error while handling a request", e);
+        } finally {
+            if (!running.compareAndSet(number, -number)) {
+                wantedBack = true;
+                // As a task, since a plain wake-up is lost if the stand-in is not waiting yet.
+                execute(() -> {});
+                givenBack.acquireUninterruptibly();
+            }
+            owner = thread;
+        }
+    }
+
+    /** Called by the loop's thread. Does nothing outside a job. */
+    private void handOver() {
+        if (running.compareAndSet(jobCount, HANDED_OVER)) {
+            LockSupport.unpark(standIn);
+        }
+    }
+
+    /** The stand-in's thread. It sleeps while no job runs. */
+    private void watch() {
+        while (!isTerminated()) {
+            long before = running.get();
+            if (before == HANDED_OVER) {
+                standIn();
+                continue;
+            }
+            long deadlineNs = System.nanoTime() + WATCH_NS;
+            LockSupport.parkNanos(WATCH_NS);
+            if (before > 0 && System.nanoTime() - deadlineNs >= 0) {
+                running.compareAndSet(before, HANDED_OVER);
+            } else if (before <= 0 && running.get() == before) {
+                sleepUntilNextJob(before);
+            }
+        }
+    }
+
+    private void sleepUntilNextJob(long last) {
+        standInSleeps = true;
+        if (running.get() == last && !isTerminated()) {
+            LockSupport.park();
+        }
+    }
+
+    private void standIn() {
+        owner = standIn;
+        while (!wantedBack) {
+            try {
+                turn();
+            } catch (Throwable e) {
+                // If this thread ended, the loop's own would wait for it forever.
+                EssentialThreads.taskFailed(e);
+                LOG.error("Unexpected error in a network thread", e);
+            }
+        }
+        wantedBack = false;
+        owner = null;
+        running.set(0);
+        givenBack.release();
+    }
+}

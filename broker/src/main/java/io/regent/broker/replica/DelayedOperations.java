@@ -29,6 +29,7 @@ public final class DelayedOperations implements AutoCloseable {
     private final Executor heldAppends = thread("held-appends");
     private final Executor isrRetries = thread("isr-retries");
     private final Timer timer;
+    private final CommitWaits commits;
     private final Purgatory produce;
     private final Purgatory fetch;
     private final Purgatory deleteRecords;
@@ -39,7 +40,9 @@ public final class DelayedOperations implements AutoCloseable {
 
     DelayedOperations(Timer timer) {
         this.timer = timer;
-        this.produce = new Purgatory("Produce", timer, thread("produce"));
+        Executor produceTimeouts = thread("produce");
+        this.commits = new CommitWaits(timer, produceTimeouts);
+        this.produce = new Purgatory("Produce", timer, produceTimeouts, commits::delayed, commits::watched);
         this.fetch = new Purgatory("Fetch", timer, thread("fetch"));
         this.deleteRecords = new Purgatory("DeleteRecords", timer, thread("delete-records"));
     }
@@ -57,6 +60,10 @@ public final class DelayedOperations implements AutoCloseable {
         produce.tryCompleteElseWatch(operation, heldAppends);
     }
 
+    public CommitWaits commits() {
+        return commits;
+    }
+
     public Purgatory produce() {
         return produce;
     }
@@ -71,6 +78,7 @@ public final class DelayedOperations implements AutoCloseable {
 
     /** Checks all requests that wait on the partition: its role, its high watermark or its low watermark changed. */
     public void checkAndCompleteAll(TopicPartition partition) {
+        commits.check(partition);
         for (Purgatory purgatory : List.of(fetch, produce, deleteRecords)) {
             purgatory.checkAndComplete(partition);
         }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.util.timer.Timer;
@@ -31,11 +32,16 @@ public final class Purgatory implements AutoCloseable {
      * @param timeouts completes the operations that time out
      */
     Purgatory(String name, Timer timer, Executor timeouts) {
+        this(name, timer, timeouts, () -> 0, () -> 0);
+    }
+
+    /** With gauges that also count the requests of this kind that wait elsewhere. */
+    Purgatory(String name, Timer timer, Executor timeouts, IntSupplier alsoDelayed, IntSupplier alsoWatched) {
         this.timeouts = timeouts;
         this.timer = timer;
         this.tags = Map.of("delayedOperation", name);
-        metrics.newGauge(GAUGES.get(0), delayed::get, tags);
-        metrics.newGauge(GAUGES.get(1), this::watched, tags);
+        metrics.newGauge(GAUGES.get(0), () -> delayed() + alsoDelayed.getAsInt(), tags);
+        metrics.newGauge(GAUGES.get(1), () -> watched() + alsoWatched.getAsInt(), tags);
     }
 
     /** Operations that have not completed yet. */

@@ -1,14 +1,16 @@
 package io.regent.broker.api.records;
 
-import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.serving.AppendRequest;
+import io.regent.broker.replica.serving.PartitionWrite;
 import io.regent.broker.txn.TransactionVerifier;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +34,9 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
-import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ProduceResponse.RecordError;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
@@ -47,7 +50,7 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
         implements RequestHandler {
     /** A batch's transactional flag is a claim. The handler checks WRITE on each topic. */
     public static final Rule RULE = Rule.onTransactionalId(ProduceRequest.class, ProduceRequest::transactionalId)
-            .unless(request -> !RequestUtils.hasTransactionalRecords(request.body(ProduceRequest.class)));
+            .unless(request -> !ProducedRecords.anyTransactional(request.body(ProduceRequest.class)));
 
     /** The client id with which administration tools may write to internal topics. */
     private static final String ADMIN_CLIENT_ID = "__admin_client";
@@ -57,51 +60,77 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
     @Override
     public void handle(Request request) {
         ProduceRequest body = request.body(ProduceRequest.class);
-        Map<TopicPartition, PartitionResponse> refused = new HashMap<>();
-        Map<TopicPartition, MemoryRecords> accepted = new LinkedHashMap<>();
-        Predicate<String> writable = request.access()
-                .allowsEach(AclOperation.WRITE, ResourceType.TOPIC, body.data().topicData(), TopicProduceData::name);
-        for (TopicProduceData topic : body.data().topicData()) {
-            for (PartitionProduceData partition : topic.partitionData()) {
-                TopicPartition id = new TopicPartition(topic.name(), partition.index());
-                PartitionResponse refusal = writable.test(topic.name())
-                        ? check(id, partition, body.version())
-                        : new PartitionResponse(Errors.TOPIC_AUTHORIZATION_FAILED);
-                if (refusal == null) {
-                    accepted.put(id, (MemoryRecords) partition.records());
-                } else {
-                    refused.put(id, refusal);
-                }
+        List<PartitionWrite> writes = writesOf(request, body);
+        for (PartitionWrite write : writes) {
+            if (write.isOpen() && replicas.appends().awaitsRole(write)) {
+                List<TopicPartition> written = writes.stream()
+                        .filter(PartitionWrite::isOpen)
+                        .map(PartitionWrite::id)
+                        .toList();
+                request.continueWhen(
+                        replicas.appends().awaitRoles(written), known -> verifyAndAppend(request, body, writes));
+                return;
             }
         }
-        CompletableFuture<Void> roles = replicas.appends().awaitRoles(accepted.keySet());
-        if (roles.isDone()) {
-            verifyAndAppend(request, body, accepted, refused);
-        } else {
-            request.continueWhen(roles, known -> verifyAndAppend(request, body, accepted, refused));
+        verifyAndAppend(request, body, writes);
+    }
+
+    /** One for each partition, in the order of the request. Those that fail the first checks have their response. */
+    private List<PartitionWrite> writesOf(Request request, ProduceRequest body) {
+        Predicate<String> writable = request.access()
+                .allowsEach(AclOperation.WRITE, ResourceType.TOPIC, body.data().topicData(), TopicProduceData::name);
+        List<PartitionWrite> writes = new ArrayList<>(1);
+        for (TopicProduceData topic : body.data().topicData()) {
+            boolean allowed = writable.test(topic.name());
+            for (PartitionProduceData partition : topic.partitionData()) {
+                PartitionWrite write = new PartitionWrite(
+                        new TopicPartition(topic.name(), partition.index()), (MemoryRecords) partition.records());
+                if (allowed) {
+                    check(write, body.version());
+                } else {
+                    write.respond(new PartitionResponse(Errors.TOPIC_AUTHORIZATION_FAILED));
+                }
+                writes.add(write);
+            }
+        }
+        return writes.size() > 1 ? distinct(writes) : writes;
+    }
+
+    private void check(PartitionWrite write, short version) {
+        if (!replicas.appends().locate(write)) {
+            write.respond(new PartitionResponse(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+            return;
+        }
+        try {
+            ProducedRecords.validate(version, write.records());
+        } catch (ApiException invalid) {
+            write.respond(new PartitionResponse(Errors.forException(invalid), invalid.getMessage()));
         }
     }
 
-    private void verifyAndAppend(
-            Request request,
-            ProduceRequest body,
-            Map<TopicPartition, MemoryRecords> accepted,
-            Map<TopicPartition, PartitionResponse> refused) {
-        if (RequestUtils.hasTransactionalRecords(body)) {
-            appendVerified(request, body, accepted, refused);
+    /** Of a partition that is named several times, the last records count that may be appended, as in Kafka. */
+    private static List<PartitionWrite> distinct(List<PartitionWrite> writes) {
+        Map<TopicPartition, PartitionWrite> last = LinkedHashMap.newLinkedHashMap(writes.size());
+        for (PartitionWrite write : writes) {
+            last.merge(write.id(), write, (earlier, later) -> earlier.isOpen() && !later.isOpen() ? earlier : later);
+        }
+        return last.size() == writes.size() ? writes : new ArrayList<>(last.values());
+    }
+
+    private void verifyAndAppend(Request request, ProduceRequest body, List<PartitionWrite> writes) {
+        if (ProducedRecords.anyTransactional(body)) {
+            appendVerified(request, body, writes);
         } else {
-            append(request, body, accepted, refused, Set.of(), Map.of());
+            append(request, body, writes, Set.of());
         }
     }
 
-    private void appendVerified(
-            Request request,
-            ProduceRequest body,
-            Map<TopicPartition, MemoryRecords> accepted,
-            Map<TopicPartition, PartitionResponse> refused) {
+    private void appendVerified(Request request, ProduceRequest body, List<PartitionWrite> writes) {
         if (body.transactionalId() == null) {
             throw new TransactionalIdAuthorizationException("Transactional records need a transactional id");
         }
+        Map<TopicPartition, MemoryRecords> accepted = new HashMap<>();
+        writes.stream().filter(PartitionWrite::isOpen).forEach(write -> accepted.put(write.id(), write.records()));
         TransactionalBatches batches = TransactionalBatches.in(accepted);
         CompletableFuture<TransactionVerifier.Verified> verification =
                 verifier.verify(body.transactionalId(), batches.producer(), batches.firstSequences());
@@ -112,11 +141,17 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
                 request.disconnect("the producer disconnected while its transaction was being verified");
                 return;
             }
-            verified.refused().forEach((partition, error) -> {
-                accepted.remove(partition);
-                refused.put(partition, TransactionalBatches.refusal(error, body.version()));
-            });
-            append(request, body, accepted, refused, batches.firstSequences().keySet(), verified.guards());
+            Set<TopicPartition> transactional =
+                    new HashSet<>(batches.firstSequences().keySet());
+            for (PartitionWrite write : writes) {
+                write.guardWith(verified.guards().getOrDefault(write.id(), VerificationGuard.SENTINEL));
+                Errors refusal = verified.refused().get(write.id());
+                if (refusal != null) {
+                    write.respond(TransactionalBatches.refusal(refusal, body.version()));
+                    transactional.remove(write.id());
+                }
+            }
+            append(request, body, writes, transactional);
         };
         if (verification.isDone()) {
             continuation.accept(verification.join());
@@ -125,73 +160,90 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
         }
     }
 
-    /** Null when the records may be appended. */
-    private PartitionResponse check(TopicPartition id, PartitionProduceData partition, short version) {
-        if (!replicas.appends().exists(id)) {
-            return new PartitionResponse(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        }
-        try {
-            ProduceRequest.validateRecords(version, partition.records());
-            return null;
-        } catch (ApiException invalid) {
-            return new PartitionResponse(Errors.forException(invalid), invalid.getMessage());
-        }
-    }
-
+    /** @param verified the partitions whose transactional records have passed their verification */
     private void append(
-            Request request,
-            ProduceRequest body,
-            Map<TopicPartition, MemoryRecords> accepted,
-            Map<TopicPartition, PartitionResponse> refused,
-            Set<TopicPartition> transactional,
-            Map<TopicPartition, VerificationGuard> guards) {
-        boolean internalTopicsAllowed = ADMIN_CLIENT_ID.equals(request.header().clientId());
-        AppendRequest append = AppendRequest.ofClient(body.acks(), body.timeout(), internalTopicsAllowed, accepted)
-                .with(guards);
-        short acks = body.acks();
-        Responses.whenDone(replicas.appends().append(append), request, appended -> {
-            Map<TopicPartition, PartitionResponse> outcomes = new HashMap<>(refused);
-            appended.forEach((partition, outcome) -> outcomes.put(
-                    partition,
-                    transactional.contains(partition) ? TransactionalBatches.afterVerification(outcome) : outcome));
-            if (acks == 0) {
-                completeWithoutResponse(request, outcomes);
-            } else {
-                request.reply(response(request, outcomes));
+            Request request, ProduceRequest body, List<PartitionWrite> writes, Set<TopicPartition> verified) {
+        // The request stays referenced while it waits for followers; its records must not.
+        for (TopicProduceData topic : body.data().topicData()) {
+            for (PartitionProduceData partition : topic.partitionData()) {
+                partition.setRecords(MemoryRecords.EMPTY);
             }
-        });
-        // The request stays referenced while it waits for followers; its records are in the log already.
-        body.clearPartitionRecords();
+        }
+        boolean internalTopicsAllowed = ADMIN_CLIENT_ID.equals(request.header().clientId());
+        replicas.appends()
+                .append(
+                        new AppendRequest(
+                                body.acks(), body.timeout(), internalTopicsAllowed, AppendOrigin.CLIENT, writes),
+                        () -> complete(request, body.acks(), writes, verified));
     }
 
-    private static void completeWithoutResponse(Request request, Map<TopicPartition, PartitionResponse> outcomes) {
-        outcomes.entrySet().stream()
-                .filter(outcome -> outcome.getValue().error != Errors.NONE)
-                .findAny()
-                .ifPresentOrElse(
-                        failed -> request.disconnect("a Produce request with acks=0 failed: " + failed.getKey() + " "
-                                + failed.getValue().error),
-                        request::replyNothing);
+    private void complete(Request request, short acks, List<PartitionWrite> writes, Set<TopicPartition> verified) {
+        try {
+            for (PartitionWrite write : writes) {
+                if (write.response().error != Errors.NONE && verified.contains(write.id())) {
+                    write.respond(TransactionalBatches.afterVerification(write.response()));
+                }
+            }
+            if (acks == 0) {
+                completeWithoutResponse(request, writes);
+            } else {
+                request.reply(response(request, writes));
+            }
+        } catch (Throwable unexpected) {
+            // Errors too: a request that is never completed blocks its connection forever.
+            request.fail(unexpected);
+        }
     }
 
-    private ProduceResponse response(Request request, Map<TopicPartition, PartitionResponse> outcomes) {
+    private static void completeWithoutResponse(Request request, List<PartitionWrite> writes) {
+        for (PartitionWrite write : writes) {
+            if (write.response().error != Errors.NONE) {
+                request.disconnect(
+                        "a Produce request with acks=0 failed: " + write.id() + " " + write.response().error);
+                return;
+            }
+        }
+        request.replyNothing();
+    }
+
+    private ProduceResponse response(Request request, List<PartitionWrite> writes) {
+        ProduceResponseData response = new ProduceResponseData();
+        TopicProduceResponse topic = null;
+        boolean misdirected = false;
+        for (PartitionWrite write : writes) {
+            if (topic == null || !topic.name().equals(write.id().topic())) {
+                topic = topicIn(response, write.id().topic());
+            }
+            topic.partitionResponses().add(partition(write.id(), write.response()));
+            misdirected |= write.response().error == Errors.NOT_LEADER_OR_FOLLOWER;
+        }
+        if (misdirected && request.header().apiVersion() >= FIRST_WITH_CURRENT_LEADER) {
+            nameCurrentLeaders(request, response);
+        }
+        return new ProduceResponse(response);
+    }
+
+    private static TopicProduceResponse topicIn(ProduceResponseData response, String name) {
+        TopicProduceResponse topic =
+                response.responses().isEmpty() ? null : response.responses().find(name);
+        if (topic == null) {
+            topic = new TopicProduceResponse().setName(name);
+            response.responses().add(topic);
+        }
+        return topic;
+    }
+
+    private void nameCurrentLeaders(Request request, ProduceResponseData response) {
         CurrentLeaders leaders =
                 CurrentLeaders.knownTo(replicas.partitions(), metadata.current(), request.context().listenerName);
-        ProduceResponseData response = new ProduceResponseData();
-        outcomes.forEach((id, outcome) -> {
-            TopicProduceResponse topic = response.responses().find(id.topic());
-            if (topic == null) {
-                topic = new TopicProduceResponse().setName(id.topic());
-                response.responses().add(topic);
+        for (TopicProduceResponse topic : response.responses()) {
+            for (PartitionProduceResponse partition : topic.partitionResponses()) {
+                if (partition.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) {
+                    CurrentLeaders.Leader leader = leaders.of(new TopicPartition(topic.name(), partition.index()));
+                    partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+                }
             }
-            PartitionProduceResponse partition = partition(id, outcome);
-            if (outcome.error == Errors.NOT_LEADER_OR_FOLLOWER
-                    && request.header().apiVersion() >= FIRST_WITH_CURRENT_LEADER) {
-                CurrentLeaders.Leader leader = leaders.of(id);
-                partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
-            }
-            topic.partitionResponses().add(partition);
-        });
+        }
         leaders.named()
                 .forEach(node -> response.nodeEndpoints()
                         .add(new NodeEndpoint()
@@ -199,22 +251,23 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
                                 .setHost(node.host())
                                 .setPort(node.port())
                                 .setRack(node.rack())));
-        return new ProduceResponse(response);
     }
 
     private static PartitionProduceResponse partition(TopicPartition id, PartitionResponse outcome) {
-        List<BatchIndexAndErrorMessage> recordErrors = outcome.recordErrors.stream()
-                .map(error -> new BatchIndexAndErrorMessage()
-                        .setBatchIndex(error.batchIndex)
-                        .setBatchIndexErrorMessage(error.message))
-                .toList();
-        return new PartitionProduceResponse()
+        PartitionProduceResponse partition = new PartitionProduceResponse()
                 .setIndex(id.partition())
                 .setErrorCode(outcome.error.code())
                 .setErrorMessage(outcome.errorMessage)
                 .setBaseOffset(outcome.baseOffset)
                 .setLogAppendTimeMs(outcome.logAppendTime)
-                .setLogStartOffset(outcome.logStartOffset)
-                .setRecordErrors(recordErrors);
+                .setLogStartOffset(outcome.logStartOffset);
+        for (RecordError error : outcome.recordErrors) {
+            partition
+                    .recordErrors()
+                    .add(new BatchIndexAndErrorMessage()
+                            .setBatchIndex(error.batchIndex)
+                            .setBatchIndexErrorMessage(error.message));
+        }
+        return partition;
     }
 }

@@ -55,6 +55,8 @@ public final class RequestSanityCheck {
     private static final int CHECKED_FROM_BYTES = 4096;
 
     private static final short FIRST_HEADER_WITH_TAGS = 2;
+    private static final short FIRST_TRANSACTIONAL_PRODUCE = 3;
+    private static final short FIRST_FLEXIBLE_PRODUCE = 9;
 
     private final ByteBuffer in;
     private final Map<String, Integer> namedLists;
@@ -113,10 +115,31 @@ public final class RequestSanityCheck {
      */
     public static int checkBody(RequestHeader header, boolean ofBroker, ByteBuffer body, long heapBytes) {
         ApiKeys key = header.apiKey();
+        if (key == ApiKeys.PRODUCE
+                && body.remaining() < CHECKED_FROM_BYTES
+                && namesFewTopics(header.apiVersion(), body)) {
+            return 0;
+        }
         boolean harmless = NamedLists.of(key).isEmpty()
                 ? body.remaining() < CHECKED_FROM_BYTES || (key.clusterAction && ofBroker)
                 : body.remaining() < NamedLists.MAX_REPEATS;
         return harmless ? 0 : countEntries(header, body, maxEntries(heapBytes));
+    }
+
+    /** Whether the only named list of a Produce is too short to exceed a limit. Its length follows the fields of the whole request. */
+    private static boolean namesFewTopics(short version, ByteBuffer body) {
+        if (body.remaining() < NamedLists.MAX_REPEATS) {
+            return true;
+        }
+        if (version < FIRST_FLEXIBLE_PRODUCE) {
+            boolean withoutId = version >= FIRST_TRANSACTIONAL_PRODUCE && body.getShort(body.position()) < 0;
+            return withoutId
+                    && body.getInt(body.position() + 2 * Short.BYTES + Integer.BYTES) <= NamedLists.MAX_REPEATS;
+        }
+        // A compact length is stored plus one, and takes one byte below 128.
+        int transactionalId = body.get(body.position());
+        return transactionalId >= 0
+                && body.get(body.position() + Math.max(1, transactionalId) + Short.BYTES + Integer.BYTES) >= 0;
     }
 
     /** As {@link #checkBody}, for the requests before a login. */

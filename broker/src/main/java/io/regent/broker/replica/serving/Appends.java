@@ -1,18 +1,22 @@
 package io.regent.broker.replica.serving;
 
 import io.regent.broker.log.batch.AppendFailure;
+import io.regent.broker.replica.AcksAllCompletion;
+import io.regent.broker.replica.CommitWaits;
 import io.regent.broker.replica.DelayedOperations;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.TopicTraffic;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -33,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Appends records to partitions that this broker leads, and responds as the producer's acks require: at once, or with
- * acks=all when the ISR has them (see {@link DelayedProduce}). Any thread may call it that holds no partition's lock.
+ * acks=all when the ISR has them (see {@link CommitWaits}). Any thread may call it that holds no partition's lock.
  * It never blocks on other brokers.
  */
 public final class Appends {
@@ -78,74 +82,128 @@ public final class Appends {
         return role.result();
     }
 
+    /** Whether {@link #awaitRoles} would wait for this partition, which {@link #locate} has looked up. */
+    public boolean awaitsRole(PartitionWrite write) {
+        return write.partition != null && write.partition.awaitsRole();
+    }
+
+    /** Looks up this broker's replica. @return whether the partition is known in the cluster, with or without a replica here */
+    public boolean locate(PartitionWrite write) {
+        write.partition = partitions.find(write.id()).orElse(null);
+        return write.partition != null || partitions.missingError(write.id()) != Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+
     /** @return each partition's result, once acks are satisfied or the request's timeout has passed */
     public CompletableFuture<Map<TopicPartition, PartitionResponse>> append(AppendRequest request) {
-        if (request.requiredAcks() < ACKS_ALL || request.requiredAcks() > 1) {
-            Map<TopicPartition, PartitionResponse> refused = new HashMap<>();
-            request.records()
-                    .keySet()
-                    .forEach(partition -> refused.put(partition, new PartitionResponse(Errors.INVALID_REQUIRED_ACKS)));
-            return CompletableFuture.completedFuture(refused);
-        }
-        Map<TopicPartition, Outcome> outcomes = new HashMap<>();
-        request.records()
-                .forEach((partition, records) -> outcomes.put(partition, appendOne(request, partition, records)));
-        outcomes.forEach((partition, outcome) -> {
-            if (outcome.appended.isPresent()) {
-                wakeReaders(partition, outcome.highWatermarkRose);
-            }
-        });
-        CompletableFuture<Map<TopicPartition, PartitionResponse>> responses = awaitAcks(request, outcomes);
-        for (Map.Entry<TopicPartition, Outcome> outcome : outcomes.entrySet()) {
-            if (outcome.getValue().response.error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER) {
-                responses = responses.thenCombine(
-                        appendInSequence(
-                                request.only(outcome.getKey(), request.records().get(outcome.getKey()))),
-                        Appends::merged);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        append(request, () -> done.complete(null));
+        return done.thenApply(unused ->
+                request.writes().stream().collect(Collectors.toMap(PartitionWrite::id, PartitionWrite::response)));
+    }
+
+    /**
+     * Appends the writes that are open. It does not use their records after it has returned.
+     *
+     * @param whenDone runs once each write has its response: when acks are satisfied or the request's timeout has passed
+     */
+    public void append(AppendRequest request, Runnable whenDone) {
+        boolean validAcks = request.requiredAcks() >= ACKS_ALL && request.requiredAcks() <= 1;
+        boolean outOfOrder = false;
+        for (PartitionWrite write : request.writes()) {
+            if (write.isOpen()) {
+                write.respond(
+                        validAcks ? appendOne(request, write) : new PartitionResponse(Errors.INVALID_REQUIRED_ACKS));
+                outOfOrder |= isOutOfOrder(write);
             }
         }
-        return responses;
-    }
-
-    private CompletableFuture<Map<TopicPartition, PartitionResponse>> awaitAcks(
-            AppendRequest request, Map<TopicPartition, Outcome> outcomes) {
-        Map<TopicPartition, PartitionResponse> responses = new HashMap<>();
-        Map<TopicPartition, DelayedProduce.Appended> appended = new HashMap<>();
-        outcomes.forEach((partition, outcome) -> {
-            responses.put(partition, outcome.response);
-            outcome.appended.ifPresent(records -> appended.put(partition, records));
-        });
-        if (request.requiredAcks() != ACKS_ALL || appended.isEmpty()) {
-            return CompletableFuture.completedFuture(responses);
+        // After all appends, so that a woken fetch finds them all.
+        for (PartitionWrite write : request.writes()) {
+            if (write.appended != null) {
+                wakeReaders(write.id(), highWatermarkRose(write.appended));
+            }
         }
-        DelayedProduce delayed = new DelayedProduce(request.timeoutMs(), partitions, responses, appended);
-        operations.produce().tryCompleteElseWatch(delayed);
-        return delayed.result();
+        Runnable whenAcknowledged = outOfOrder ? afterEarlyBatches(request, whenDone) : whenDone;
+        request.writes().forEach(PartitionWrite::releaseRecords);
+        if (request.requiredAcks() == ACKS_ALL) {
+            awaitCommits(request, whenAcknowledged);
+        } else {
+            whenAcknowledged.run();
+        }
     }
 
-    /** @return the result if the preceding batches arrive in time; otherwise nothing, and the records stay rejected */
-    private CompletableFuture<Map<TopicPartition, PartitionResponse>> appendInSequence(AppendRequest refused) {
-        TopicPartition id = refused.records().keySet().iterator().next();
-        CompletableFuture<Map<TopicPartition, PartitionResponse>> nothing = CompletableFuture.completedFuture(Map.of());
-        return partitions
-                .find(id)
-                .filter(partition ->
-                        EarlyBatch.isEarly(partition, refused.records().get(id).firstBatch()))
-                .map(partition -> {
-                    EarlyBatch early =
-                            new EarlyBatch(partition, refused.records().get(id));
-                    AppendRequest again = refused.only(id, early.records());
-                    operations.holdAppend(early);
-                    return early.result().thenCompose(inSequence -> inSequence ? append(again) : nothing);
-                })
-                .orElse(nothing);
+    private void awaitCommits(AppendRequest request, Runnable whenDone) {
+        List<CommitWaits.Wait> waits = new ArrayList<>(0);
+        for (PartitionWrite write : request.writes()) {
+            if (write.appended == null) {
+                continue;
+            }
+            long endOffset = write.appended.info().lastOffset() + 1;
+            int leaderEpoch = write.appended.leaderEpoch();
+            // A leader that is alone in the ISR commits by appending.
+            Optional<Errors> result = highWatermarkRose(write.appended)
+                    ? AcksAllCompletion.result(endOffset, leaderEpoch, write.partition.commitProgress())
+                    : Optional.empty();
+            if (result.isPresent()) {
+                write.response().error = result.get();
+            } else {
+                waits.add(new CommitWaits.Wait(write.partition, leaderEpoch, endOffset, write.response()));
+            }
+        }
+        if (waits.isEmpty()) {
+            whenDone.run();
+            return;
+        }
+        operations.commits().await(waits, request.timeoutMs(), () -> {
+            request.writes().forEach(this::reportRemoval);
+            whenDone.run();
+        });
     }
 
-    private static Map<TopicPartition, PartitionResponse> merged(
-            Map<TopicPartition, PartitionResponse> responses, Map<TopicPartition, PartitionResponse> newer) {
-        Map<TopicPartition, PartitionResponse> all = new HashMap<>(responses);
-        all.putAll(newer);
-        return all;
+    /** A replica that went offline or was deleted while the request waited has a more exact error. */
+    private void reportRemoval(PartitionWrite write) {
+        if (write.appended != null
+                && write.response().error == Errors.NOT_LEADER_OR_FOLLOWER
+                && partitions.find(write.id()).isEmpty()) {
+            write.response().error = partitions.missingError(write.id());
+        }
+    }
+
+    private static boolean isOutOfOrder(PartitionWrite write) {
+        return write.response().error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
+    }
+
+    /** Holds the batches that came early. @return runs {@code whenDone} once it has been run itself and they are done */
+    private Runnable afterEarlyBatches(AppendRequest request, Runnable whenDone) {
+        List<PartitionWrite> early = request.writes().stream()
+                .filter(write -> isOutOfOrder(write)
+                        && EarlyBatch.isEarly(write.partition, write.records().firstBatch()))
+                .toList();
+        AtomicInteger remaining = new AtomicInteger(early.size() + 1);
+        Runnable countDown = () -> {
+            if (remaining.decrementAndGet() == 0) {
+                whenDone.run();
+            }
+        };
+        early.forEach(write -> appendInSequence(request, write, countDown));
+        return countDown;
+    }
+
+    /** Appends the records if the preceding batches arrive in time; otherwise they stay rejected. */
+    private void appendInSequence(AppendRequest request, PartitionWrite refused, Runnable whenDone) {
+        EarlyBatch early = new EarlyBatch(refused.partition, refused.records());
+        PartitionWrite again = new PartitionWrite(refused.id(), early.records());
+        again.guardWith(refused.guard());
+        operations.holdAppend(early);
+        var unused = early.result()
+                .thenCompose(inSequence -> inSequence
+                        ? append(request.only(again)).thenRun(() -> refused.respond(again.response()))
+                        : CompletableFuture.<Void>completedFuture(null))
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        refused.respond(new PartitionResponse(Errors.forException(failure)));
+                    }
+                    whenDone.run();
+                });
     }
 
     /**
@@ -179,47 +237,48 @@ public final class Appends {
             });
             traffic.produceRequested(topicPartition.topic());
             count(topicPartition.topic(), records, appended.info());
-            wakeReaders(topicPartition, appended.info().leaderHwChange() == LeaderHwChange.INCREASED);
+            wakeReaders(topicPartition, highWatermarkRose(appended));
             return appended;
         } catch (RecordValidationException e) {
             throw e.invalidException();
         }
     }
 
-    /** One partition's append; {@code appended} is empty when it was refused. */
-    private record Outcome(
-            PartitionResponse response, Optional<DelayedProduce.Appended> appended, boolean highWatermarkRose) {}
-
-    private Outcome appendOne(AppendRequest request, TopicPartition topicPartition, MemoryRecords records) {
+    private PartitionResponse appendOne(AppendRequest request, PartitionWrite write) {
+        TopicPartition id = write.id();
         try {
-            if (exists(topicPartition)) {
-                traffic.produceRequested(topicPartition.topic());
+            // A replica that does not lead may have been removed or replaced since it was looked up.
+            if ((write.partition != null && write.partition.isLeader()) || locate(write)) {
+                traffic.produceRequested(id.topic());
             }
-            if (!request.internalTopicsAllowed() && Topic.isInternal(topicPartition.topic())) {
-                throw new InvalidTopicException(
-                        "Topic " + topicPartition.topic() + " is internal: clients may not write to it");
+            if (!request.internalTopicsAllowed() && Topic.isInternal(id.topic())) {
+                throw new InvalidTopicException("Topic " + id.topic() + " is internal: clients may not write to it");
             }
-            Partition partition = partitions.require(topicPartition);
-            VerificationGuard guard = request.guards().getOrDefault(topicPartition, VerificationGuard.SENTINEL);
-            Partition.Appended appended =
-                    partition.appendAsLeader(records, request.origin(), request.requiredAcks(), guard);
-            count(topicPartition.topic(), records, appended.info());
-            return appended(partition, appended);
+            if (write.partition == null) {
+                write.partition = partitions.require(id);
+            }
+            write.appended = write.partition.appendAsLeader(
+                    write.records(), request.origin(), request.requiredAcks(), write.guard());
+            LogAppendInfo info = write.appended.info();
+            count(id.topic(), write.records(), info);
+            return new PartitionResponse(
+                    Errors.NONE,
+                    info.firstOffset(),
+                    info.lastOffset(),
+                    info.logAppendTime(),
+                    info.logStartOffset(),
+                    List.of(),
+                    null);
         } catch (ApiException | RecordValidationException e) {
             if (e instanceof RecordTooLargeException) {
-                traffic.rejected(topicPartition.topic(), records.sizeInBytes());
+                traffic.rejected(id.topic(), write.records().sizeInBytes());
             }
-            return refused(topicPartition, e);
+            return refused(id, e);
         } catch (RuntimeException e) {
-            LOG.error("Failed to append to {}", topicPartition, e);
-            return refused(topicPartition, e);
+            LOG.error("Failed to append to {}", id, e);
+            write.appended = null;
+            return refused(id, e);
         }
-    }
-
-    /** Whether the partition is known in the cluster, with or without a replica here. */
-    public boolean exists(TopicPartition partition) {
-        return partitions.find(partition).isPresent()
-                || partitions.missingError(partition) != Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     private void count(String topic, MemoryRecords records, LogAppendInfo info) {
@@ -230,26 +289,14 @@ public final class Appends {
         }
     }
 
-    private static Outcome appended(Partition partition, Partition.Appended appended) {
-        LogAppendInfo info = appended.info();
-        PartitionResponse response = new PartitionResponse(
-                Errors.NONE,
-                info.firstOffset(),
-                info.lastOffset(),
-                info.logAppendTime(),
-                info.logStartOffset(),
-                List.of(),
-                null);
-        return new Outcome(
-                response,
-                Optional.of(new DelayedProduce.Appended(partition, info.lastOffset() + 1, appended.leaderEpoch())),
-                info.leaderHwChange() == LeaderHwChange.INCREASED);
+    private static boolean highWatermarkRose(Partition.Appended appended) {
+        return appended.info().leaderHwChange() == LeaderHwChange.INCREASED;
     }
 
-    private Outcome refused(TopicPartition topicPartition, Throwable cause) {
+    private PartitionResponse refused(TopicPartition topicPartition, Throwable cause) {
         AppendFailure failure = AppendFailure.of(cause);
         if (EXPECTED_ERRORS.contains(failure.error())) {
-            return new Outcome(new PartitionResponse(failure.error(), failure.message()), Optional.empty(), false);
+            return new PartitionResponse(failure.error(), failure.message());
         }
         traffic.produceFailed(topicPartition.topic());
         long logStart = partitions
@@ -257,7 +304,7 @@ public final class Appends {
                 .flatMap(Partition::log)
                 .map(log -> log.logStartOffset())
                 .orElse(ProduceResponse.INVALID_OFFSET);
-        PartitionResponse response = new PartitionResponse(
+        return new PartitionResponse(
                 failure.error(),
                 ProduceResponse.INVALID_OFFSET,
                 ProduceResponse.INVALID_OFFSET,
@@ -265,7 +312,6 @@ public final class Appends {
                 logStart,
                 failure.recordErrors(),
                 failure.message());
-        return new Outcome(response, Optional.empty(), false);
     }
 
     private void wakeReaders(TopicPartition partition, boolean highWatermarkRose) {

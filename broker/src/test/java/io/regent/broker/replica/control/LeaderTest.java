@@ -82,6 +82,37 @@ class LeaderTest {
     }
 
     @Test
+    void aRepeatedBatchIsAcknowledgedBeforeLaterRecordsThatWaitAlready() {
+        broker.lead(1, 1, 2);
+        var first = produceInSequence(0);
+        var second = produceInSequence(1);
+        var repeated = produceInSequence(0);
+
+        follow(broker, 2, 1);
+
+        assertThat(List.of(first, repeated)).allMatch(CompletableFuture::isDone);
+        assertThat(repeated.join().error).isEqualTo(Errors.NONE);
+        assertThat(second).isNotDone();
+    }
+
+    @Test
+    void aRequestWaitsForEachOfItsPartitionsAndOnlyTheSlowOneTimesOut() throws Exception {
+        broker.lead(1, 1, 2);
+        TopicPartition slow = new TopicPartition(TestBroker.TOPIC, 1);
+        broker.leaderAndIsr(TestBroker.state(1, 1, 10, List.of(1, 2)).setPartitionIndex(slow.partition()));
+        var produced = broker.replicas
+                .appends()
+                .append(AppendRequest.ofClient(
+                        (short) -1, 1_000, false, Map.of(PARTITION, batch("a"), slow, batch("b"))));
+
+        follow(broker, 2, 1);
+
+        var responses = produced.get(10, TimeUnit.SECONDS);
+        assertThat(responses.get(PARTITION).error).isEqualTo(Errors.NONE);
+        assertThat(responses.get(slow).error).isEqualTo(Errors.REQUEST_TIMED_OUT);
+    }
+
+    @Test
     void acksOfTheLeaderDoNotWait() {
         broker.lead(1, 1, 2, 3);
         assertThat(produce(broker, 1, "a")).isCompleted();

@@ -1,8 +1,7 @@
-package io.regent.broker.replica.serving;
+package io.regent.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.replica.CommitProgress;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,10 @@
-package io.regent.broker.replica.serving;
+package io.regent.broker.replica;
 
-import io.regent.broker.replica.CommitProgress;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides when a produce request with acks=all is done for one partition. Pure. */
-final class AcksAllCompletion {
+public final class AcksAllCompletion {
     private AcksAllCompletion() {}
 
     /**
@@ -18,7 +17,7 @@ final class AcksAllCompletion {
      * @param leader empty when this broker does not lead the partition now
      * @return the error for the response, NONE for success; empty while the ISR has to catch up
      */
-    static Optional<Errors> result(long endOffset, int leaderEpoch, Optional<CommitProgress> leader) {
+    public static Optional<Errors> result(long endOffset, int leaderEpoch, Optional<CommitProgress> leader) {
         if (leader.isEmpty() || leader.get().ledSince() > leaderEpoch) {
             return Optional.of(Errors.NOT_LEADER_OR_FOLLOWER);
         }

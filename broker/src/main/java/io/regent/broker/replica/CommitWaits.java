@@ -1,0 +1,208 @@
+package io.regent.broker.replica;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
+import org.apache.kafka.server.util.timer.Timer;
+import org.apache.kafka.server.util.timer.TimerTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The requests with acks=all that wait until the ISR has their records, as {@link AcksAllCompletion} decides. The records of a
+ * partition wait in offset order, so a new high watermark looks only at those that it has passed, and at one more.
+ *
+ * <p>Any thread may call it that holds no partition's lock. Its size is bounded by the requests in flight, each of which leaves at its
+ * timeout.
+ */
+public final class CommitWaits {
+    private static final Logger LOG = LoggerFactory.getLogger(CommitWaits.class);
+
+    private static final Comparator<Wait> LOG_ORDER = (a, b) -> a.leaderEpoch == b.leaderEpoch
+            ? Long.compare(a.endOffset, b.endOffset)
+            : Integer.compare(a.leaderEpoch, b.leaderEpoch);
+
+    /** The records of one request in one partition. Whoever takes it from its queue decides it. */
+    public static final class Wait {
+        private final Partition partition;
+        private final int leaderEpoch;
+        private final long endOffset;
+        private final PartitionResponse response;
+        private Countdown request;
+
+        /**
+         * @param leaderEpoch in which the records were appended
+         * @param endOffset the offset after the last record
+         * @param response gets the error, if the records are not committed
+         */
+        public Wait(Partition partition, int leaderEpoch, long endOffset, PartitionResponse response) {
+            this.partition = partition;
+            this.leaderEpoch = leaderEpoch;
+            this.endOffset = endOffset;
+            this.response = response;
+        }
+
+        /** A topic may have been deleted and created again under the same name: its partition is another one. */
+        private boolean hasLeaderOf(Wait other) {
+            return partition == other.partition && leaderEpoch == other.leaderEpoch;
+        }
+    }
+
+    private final Timer timer;
+    private final Executor timeouts;
+
+    /** A queue is never empty, and is changed only within the map's compute methods. */
+    private final ConcurrentHashMap<TopicPartition, PriorityQueue<Wait>> queues = new ConcurrentHashMap<>();
+
+    private final LongAdder requests = new LongAdder();
+
+    /** @param timeouts completes the requests that time out */
+    CommitWaits(Timer timer, Executor timeouts) {
+        this.timer = timer;
+        this.timeouts = timeouts;
+    }
+
+    /**
+     * Lets a request wait. Partitions that take longer than its timeout get REQUEST_TIMED_OUT.
+     *
+     * @param waits at least one
+     * @param whenDecided runs once, on the thread that decides the last of them
+     */
+    public void await(List<Wait> waits, long timeoutMs, Runnable whenDecided) {
+        Countdown request = new Countdown(waits, timeoutMs, whenDecided);
+        requests.increment();
+        for (Wait wait : waits) {
+            wait.request = request;
+            queues.compute(wait.partition.topicPartition(), (id, present) -> {
+                PriorityQueue<Wait> queue = present == null ? new PriorityQueue<>(LOG_ORDER) : present;
+                queue.add(wait);
+                return queue;
+            });
+            // The high watermark may have passed it before it was in the queue.
+            check(wait.partition.topicPartition());
+        }
+        if (request.undecided.get() > 0) {
+            timer.add(request);
+            if (request.undecided.get() == 0) {
+                request.cancel();
+            }
+        }
+    }
+
+    /** To be called after every change of a partition's role or high watermark. */
+    void check(TopicPartition id) {
+        if (!queues.containsKey(id)) {
+            return;
+        }
+        Pass pass = new Pass();
+        queues.computeIfPresent(id, pass);
+        while (pass.next != null) {
+            pass.readProgress();
+            queues.computeIfPresent(id, pass);
+        }
+        for (Wait wait : pass.decided) {
+            wait.request.countDown();
+        }
+    }
+
+    /**
+     * Takes the decided waits from a queue. The progress is read between its visits, since that may wait for the partition's lock and a
+     * timeout must not. It holds only for the leader epoch of the wait that was first before it was read.
+     */
+    private static final class Pass implements BiFunction<TopicPartition, PriorityQueue<Wait>, PriorityQueue<Wait>> {
+        private final List<Wait> decided = new ArrayList<>();
+        private Optional<CommitProgress> progress = Optional.empty();
+        private Wait readFor;
+
+        /** The wait for which the progress has to be read, or null. */
+        private Wait next;
+
+        void readProgress() {
+            readFor = next;
+            next = null;
+            progress = readFor.partition.commitProgress();
+        }
+
+        @Override
+        public PriorityQueue<Wait> apply(TopicPartition id, PriorityQueue<Wait> queue) {
+            for (Wait first = queue.peek(); first != null; first = queue.peek()) {
+                if (readFor == null || !first.hasLeaderOf(readFor)) {
+                    next = first;
+                    return queue;
+                }
+                Optional<Errors> result = AcksAllCompletion.result(first.endOffset, first.leaderEpoch, progress);
+                if (result.isEmpty()) {
+                    return queue;
+                }
+                first.response.error = result.get();
+                decided.add(queue.remove());
+            }
+            return null;
+        }
+    }
+
+    /** One request. It is completed when its last partition is decided. */
+    private final class Countdown extends TimerTask {
+        private final List<Wait> waits;
+        private final Runnable whenDecided;
+        private final AtomicInteger undecided;
+
+        Countdown(List<Wait> waits, long timeoutMs, Runnable whenDecided) {
+            super(timeoutMs);
+            this.waits = waits;
+            this.whenDecided = whenDecided;
+            this.undecided = new AtomicInteger(waits.size());
+        }
+
+        void countDown() {
+            if (undecided.decrementAndGet() > 0) {
+                return;
+            }
+            cancel();
+            requests.decrement();
+            try {
+                whenDecided.run();
+            } catch (Throwable e) {
+                // The other requests of the same pass must still be completed.
+                LOG.error("Failed to complete a request that waited for {}", waits.getFirst().partition, e);
+            }
+        }
+
+        @Override
+        public void run() {
+            timeouts.execute(() -> waits.forEach(this::timeOut));
+        }
+
+        private void timeOut(Wait wait) {
+            boolean[] taken = new boolean[1];
+            queues.computeIfPresent(wait.partition.topicPartition(), (id, queue) -> {
+                taken[0] = queue.remove(wait);
+                return queue.isEmpty() ? null : queue;
+            });
+            if (taken[0]) {
+                wait.response.error = Errors.REQUEST_TIMED_OUT;
+                countDown();
+            }
+        }
+    }
+
+    /** How many requests wait. */
+    int delayed() {
+        return requests.intValue();
+    }
+
+    /** The same, with each request counted for each partition that it waits for. Exact only while nothing changes. */
+    int watched() {
+        return queues.values().stream().mapToInt(PriorityQueue::size).sum();
+    }
+}

@@ -18,7 +18,7 @@ final class SizesReader {
     private static final List<String> BROKER_FIELDS = List.of("broker", "logDirs");
     private static final List<String> DIRECTORY_FIELDS =
             List.of("logDir", "error", "partitions", "totalBytes", "usableBytes");
-    private static final List<String> LOG_FIELDS = List.of("partition", "size", "isFuture");
+    private static final List<String> LOG_FIELDS = List.of("partition", "size", "offsetLag", "isFuture");
     /** What a broker reports for space that it does not know. */
     private static final long UNKNOWN_SPACE = -1;
 
@@ -127,7 +127,9 @@ final class SizesReader {
             switch (json.field()) {
                 case "partition" -> partition = partition(json);
                 case "size" -> size = json.number("\"size\"", 0, ReassignmentReader.MAX_LOG_BYTES);
-                default -> isFuture = json.flag("\"isFuture\"");
+                case "isFuture" -> isFuture = json.flag("\"isFuture\"");
+                // Not needed, but checking an unknown field for a misspelling costs more than reading it.
+                default -> json.number("\"offsetLag\"", Long.MIN_VALUE, Long.MAX_VALUE);
             }
         }
         if (!isFuture) {

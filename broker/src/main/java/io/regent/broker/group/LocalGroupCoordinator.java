@@ -23,6 +23,8 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
+import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
+import org.apache.kafka.coordinator.group.runtime.EventAccumulator;
 import org.apache.kafka.coordinator.group.runtime.MultiThreadedEventProcessor;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
@@ -80,7 +82,8 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
                 "group-coordinator-event-processor-",
                 threads(config),
                 Time.SYSTEM,
-                partitionMetrics);
+                partitionMetrics,
+                new PatientEvents());
         this.environment = new GroupPartition.Environment(
                 this.config,
                 config.getShort(REQUIRED_ACKS),
@@ -90,6 +93,17 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
                 Time.SYSTEM,
                 groupMetrics,
                 partitionMetrics);
+    }
+
+    /** Kafka's threads wake every 300 ms only to record that they are idle. An event or the close wakes them anyway. */
+    private static final class PatientEvents extends EventAccumulator<TopicPartition, CoordinatorEvent> {
+        /** Short compared with the 30 s windows of the metric. */
+        private static final long WAIT_MS = 3_000;
+
+        @Override
+        public CoordinatorEvent poll(long timeout, TimeUnit unit) {
+            return super.poll(timeout == 0 ? 0 : WAIT_MS, TimeUnit.MILLISECONDS);
+        }
     }
 
     private static int threads(AbstractConfig config) {

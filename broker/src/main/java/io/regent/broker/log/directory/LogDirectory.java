@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -155,7 +156,7 @@ public final class LogDirectory {
         }
     }
 
-    public void writeHighWatermarks(Map<TopicPartition, Long> offsets) throws IOException {
+    public void writeHighWatermarks(List<Map.Entry<TopicPartition, Long>> offsets) throws IOException {
         highWatermarks.write(offsets);
     }
 

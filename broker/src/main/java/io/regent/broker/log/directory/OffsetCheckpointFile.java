@@ -2,6 +2,7 @@ package io.regent.broker.log.directory;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,11 @@ public final class OffsetCheckpointFile {
     }
 
     public void write(Map<TopicPartition, Long> offsets) throws IOException {
-        file.write(offsets.entrySet());
+        write(offsets.entrySet());
+    }
+
+    void write(Collection<Map.Entry<TopicPartition, Long>> offsets) throws IOException {
+        file.write(offsets);
     }
 
     private static final class Formatter implements CheckpointFile.EntryFormatter<Map.Entry<TopicPartition, Long>> {

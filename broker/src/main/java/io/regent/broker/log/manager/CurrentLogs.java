@@ -37,6 +37,10 @@ final class CurrentLogs {
         return List.copyOf(byTopic.getOrDefault(topic, Set.of()));
     }
 
+    synchronized Optional<PartitionLog> anyOf(String topic) {
+        return byTopic.getOrDefault(topic, Set.of()).stream().findAny();
+    }
+
     /** Adds a log, in the place of one that the partition may have. */
     synchronized void put(PartitionLog log) {
         Optional<PartitionLog> unused = remove(log.topicPartition());

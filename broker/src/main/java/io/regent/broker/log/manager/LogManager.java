@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -157,6 +158,15 @@ public final class LogManager implements AutoCloseable {
         return TopicOverrides.read(topic, settings.defaultLogConfig(), topicOverrides.apply(topic), Optional.empty());
     }
 
+    /** A configuration takes about 7 KB, more than the rest of a log, so a topic's logs share one. */
+    private LogConfig configOfNewLog(String topic) {
+        LogConfig config = configOf(topic);
+        return logs.anyOf(topic)
+                .map(PartitionLog::config)
+                .filter(other -> other.equals(config) && other.overriddenConfigs.equals(config.overriddenConfigs))
+                .orElse(config);
+    }
+
     public LogManagerSettings settings() {
         return settings;
     }
@@ -226,7 +236,7 @@ public final class LogManager implements AutoCloseable {
                 .choose(topicPartition, directories.live(), logs::countIn)
                 .orElseThrow(() -> new KafkaStorageException("No log directory is online for " + topicPartition))
                 .path();
-        LogConfig config = configOf(topicPartition.topic());
+        LogConfig config = configOfNewLog(topicPartition.topic());
         File dir = new File(logDir, LogDirNames.of(topicPartition));
         PartitionLog created = environment.onDisk(
                 logDir,
@@ -396,14 +406,18 @@ public final class LogManager implements AutoCloseable {
         return all;
     }
 
-    /** Writes the high watermarks of partitions that have a log here, each into its log's directory. */
-    public void writeHighWatermarks(Map<TopicPartition, Long> highWatermarks) {
-        Map<String, Map<TopicPartition, Long>> byDir = new HashMap<>();
-        highWatermarks.forEach((topicPartition, offset) -> getLog(topicPartition)
-                .ifPresent(log -> byDir.computeIfAbsent(log.logDir(), dir -> new HashMap<>())
-                        .put(topicPartition, offset)));
+    /**
+     * Writes a high watermark for each log into its directory. Unchanged ones are written too: that is how an idle broker finds
+     * that a disk has failed.
+     */
+    public void writeHighWatermarks(ToLongFunction<PartitionLog> highWatermark) {
         for (LogDirectory dir : directories.live()) {
-            Map<TopicPartition, Long> offsets = byDir.getOrDefault(dir.path(), Map.of());
+            List<Map.Entry<TopicPartition, Long>> offsets = new ArrayList<>();
+            for (PartitionLog log : logs.all()) {
+                if (log.logDir().equals(dir.path())) {
+                    offsets.add(Map.entry(log.topicPartition(), highWatermark.applyAsLong(log)));
+                }
+            }
             housekeeping.onDisk(dir, "writing high watermarks", () -> dir.writeHighWatermarks(offsets));
         }
     }

@@ -2,7 +2,6 @@ package io.regent.broker.replica.control;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,12 +43,8 @@ final class HighWatermarkCheckpoints {
 
     /** Writes all watermarks; the log manager handles disk errors. */
     synchronized void write() {
-        Map<TopicPartition, Long> all = new HashMap<>();
-        for (PartitionLog log : logs.allLogs()) {
-            all.put(log.topicPartition(), ofLastRun.getOrDefault(log.topicPartition(), log.highWatermark()));
-        }
         try {
-            logs.writeHighWatermarks(all);
+            logs.writeHighWatermarks(log -> ofLastRun.getOrDefault(log.topicPartition(), log.highWatermark()));
         } catch (RuntimeException e) {
             LOG.error("Failed to checkpoint the high watermarks", e);
         }

@@ -73,7 +73,7 @@ class FailingLogDirsTest {
         WATERMARKS {
             @Override
             void run(LogManager manager, PartitionLog log) {
-                manager.writeHighWatermarks(Map.of(ORDERS, 1L));
+                manager.writeHighWatermarks(each -> 1L);
             }
         },
         TRUNCATION {

@@ -380,12 +380,26 @@ class LogManagerTest {
     }
 
     @Test
+    void newLogsOfATopicShareTheirConfigurationUntilItChanges() {
+        LogManager manager = start("a");
+        PartitionLog first = manager.getOrCreate(ORDERS, Optional.empty(), true);
+        PartitionLog second = manager.getOrCreate(new TopicPartition("orders", 1), Optional.empty(), true);
+        Properties changed = new Properties();
+        changed.put("retention.ms", "12345");
+        topicConfigs.put("orders", changed);
+        PartitionLog third = manager.getOrCreate(new TopicPartition("orders", 2), Optional.empty(), true);
+
+        assertThat(second.config()).isSameAs(first.config());
+        assertThat(third.config().retentionMs).isEqualTo(12345);
+    }
+
+    @Test
     void highWatermarksAreKeptBesideTheirLogs() {
         LogManager manager = start("a", "b");
         manager.getOrCreate(ORDERS, Optional.empty(), true);
         manager.getOrCreate(BILLS, Optional.empty(), true);
 
-        manager.writeHighWatermarks(Map.of(ORDERS, 5L, BILLS, 6L, new TopicPartition("unknown", 0), 7L));
+        manager.writeHighWatermarks(log -> log.topicPartition().equals(ORDERS) ? 5L : 6L);
 
         assertThat(manager.readHighWatermarks()).isEqualTo(Map.of(ORDERS, 5L, BILLS, 6L));
     }

@@ -4,6 +4,8 @@ import io.regent.lab.drill.DrillCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -12,13 +14,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code regent warm-up}: has a small cluster go through a drill in this JVM, so that the JVM can archive the classes and profiles that
- * a start and a failover need. {@code regent prepare} runs it. Not for users.
+ * {@code regent warm-up}: has a small cluster go through a drill and serve traffic in this JVM, so that the JVM can archive the classes and profiles that
+ * a start, a failover and the data path need. {@code regent prepare} runs it. Not for users.
  */
 @Command(name = "warm-up", hidden = true, description = "Load the classes that other commands use, for regent prepare.")
 public final class WarmUpCommand implements Callable<Integer> {
     /** The first is of a broker that this JVM replaces as the controller, the second of one that it runs and starts again. */
     private static final int KILLS = 2;
+
+    /** Times, not counts, so that a slow machine does not take longer to prepare. */
+    private static final Duration PLAIN_TRAFFIC = Duration.ofSeconds(5);
+
+    private static final Duration SECURED_TRAFFIC = Duration.ofSeconds(1);
 
     @Option(names = "--dir", paramLabel = "DIR", required = true, description = "An empty working directory.")
     private Path directory;
@@ -44,7 +51,13 @@ public final class WarmUpCommand implements Callable<Integer> {
                         "--min-insync-replicas=1",
                         // The JVM records, which takes time.
                         "--expect=120000");
-        SecuredBroker.runOnce(directory.resolve("secured"), cluster.zooKeeper().orElseThrow());
+        String connect = cluster.zooKeeper().orElseThrow();
+        try (TrainingBrokers brokers = TrainingBrokers.plain(directory.resolve("plain"), connect)) {
+            TrainingTraffic.run(brokers.clients(), brokers.count(), TrainingTraffic.ALL_CODECS, PLAIN_TRAFFIC);
+        }
+        try (TrainingBrokers brokers = TrainingBrokers.secured(directory.resolve("secured"), connect)) {
+            TrainingTraffic.run(brokers.clients(), brokers.count(), List.of("none"), SECURED_TRAFFIC);
+        }
         return exitCode;
     }
 }

@@ -17,6 +17,7 @@ class LayersTest {
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
         new PackageOrder(
                         "io.regent.broker.threads",
+                        "io.regent.broker.metrics",
                         "io.regent.broker.config",
                         "io.regent.broker.plugin",
                         "io.regent.broker.metadata",

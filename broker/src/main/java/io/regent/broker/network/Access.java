@@ -1,7 +1,6 @@
 package io.regent.broker.network;
 
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +48,14 @@ public final class Access {
     }
 
     public boolean allows(AclOperation operation, ResourceType type, String name) {
-        return authorizer.isEmpty()
-                || !allowed(operation, type, Collections.singleton(name)).isEmpty();
+        if (authorizer.isEmpty()) {
+            return true;
+        }
+        if (name == null) {
+            return false;
+        }
+        List<Action> action = List.of(new Action(operation, resource(type, name), 1, true, audited));
+        return authorizer.get().authorize(context, action).getFirst() == AuthorizationResult.ALLOWED;
     }
 
     public boolean allowsOnCluster(AclOperation operation) {
@@ -90,6 +95,10 @@ public final class Access {
             AclOperation operation, ResourceType type, Collection<T> items, Function<? super T, String> nameOf) {
         if (authorizer.isEmpty()) {
             return name -> true;
+        }
+        if (items.size() == 1) {
+            String only = nameOf.apply(items.iterator().next());
+            return allows(operation, type, only) ? only::equals : name -> false;
         }
         return allowed(operation, type, items.stream().<String>map(nameOf).toList())::contains;
     }

@@ -2,11 +2,12 @@ package io.regent.broker.network;
 
 import com.yammer.metrics.core.Histogram;
 import com.yammer.metrics.core.Meter;
+import io.regent.broker.metrics.CheapMetrics;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -23,15 +24,26 @@ final class RequestMetrics implements AutoCloseable {
     private static final String QUEUE_SIZE = "RequestQueueSize";
     private static final String RESPONSE_QUEUE_SIZE = "ResponseQueueSize";
 
-    private record Kind(String request, short version) {}
-
-    private record Failure(String request, Errors error) {}
-
-    private final KafkaMetricsGroup requests = new KafkaMetricsGroup("kafka.network", "RequestMetrics");
+    private final CheapMetrics metrics = new CheapMetrics("kafka.network", "RequestMetrics");
     private final KafkaMetricsGroup channel = new KafkaMetricsGroup("kafka.network", "RequestChannel");
-    private final Map<Kind, Meter> rates = new ConcurrentHashMap<>();
-    private final Map<Failure, Meter> errors = new ConcurrentHashMap<>();
-    private final Map<String, Durations> durations = new ConcurrentHashMap<>();
+
+    /** By the id of the api key. */
+    private final Kind[] kinds = new Kind
+            [Arrays.stream(ApiKeys.values()).mapToInt(key -> key.id).max().orElseThrow() + 1];
+
+    // Kafka counts fetches of followers and of consumers separately, and together; and verifications of transactions
+    // apart from what
+    // producers add.
+    private final Kind followerFetches = new Kind("FetchFollower", ApiKeys.FETCH);
+    private final Kind consumerFetches = new Kind("FetchConsumer", ApiKeys.FETCH);
+    private final Kind verifications =
+            new Kind(ApiKeys.ADD_PARTITIONS_TO_TXN.name + "Verification", ApiKeys.ADD_PARTITIONS_TO_TXN);
+
+    RequestMetrics() {
+        for (ApiKeys key : ApiKeys.values()) {
+            kinds[key.id] = new Kind(key.name, key);
+        }
+    }
 
     void registerQueueSizes(Dispatchers dispatchers, OpenConnections connections) {
         channel.newGauge(RESPONSE_QUEUE_SIZE, connections::queuedResponses);
@@ -41,8 +53,10 @@ final class RequestMetrics implements AutoCloseable {
     /** Records the times of a request whose response, if there is one, has been written to the socket. */
     void sent(Exchange exchange) {
         RequestTimes times = exchange.times();
-        for (String name : namesOf(exchange.request())) {
-            durations.computeIfAbsent(name, Durations::new).update(times, exchange.frameBytes());
+        Request request = exchange.request();
+        kindOf(request).durations().update(times, exchange.frameBytes());
+        if (request.body() instanceof FetchRequest fetch) {
+            senderOf(fetch).durations().update(times, exchange.frameBytes());
         }
     }
 
@@ -52,10 +66,7 @@ final class RequestMetrics implements AutoCloseable {
         count(request);
         EncodedResponse response = exchange.response();
         if (response != null) {
-            response.errorCounts()
-                    .forEach((error, count) -> errors.computeIfAbsent(
-                                    new Failure(request.apiKey().name, error), this::newErrors)
-                            .mark(count));
+            response.errorCounts().forEach(kinds[request.apiKey().id]::countErrors);
         }
     }
 
@@ -64,37 +75,64 @@ final class RequestMetrics implements AutoCloseable {
         if (request == null) {
             return;
         }
-        for (String name : namesOf(request)) {
-            rates.computeIfAbsent(new Kind(name, request.header().apiVersion()), this::newRate)
-                    .mark();
+        short version = request.header().apiVersion();
+        kindOf(request).count(version);
+        if (request.body() instanceof FetchRequest fetch) {
+            senderOf(fetch).count(version);
         }
     }
 
-    /** Kafka counts fetches of followers and of consumers separately, and together; and verifications of transactions apart from what producers add. */
-    private static List<String> namesOf(Request request) {
-        String name = request.apiKey().name;
-        if (request.body() instanceof AddPartitionsToTxnRequest add && add.allVerifyOnlyRequest()) {
-            return List.of(name + "Verification");
+    private Kind kindOf(Request request) {
+        return request.body() instanceof AddPartitionsToTxnRequest add && add.allVerifyOnlyRequest()
+                ? verifications
+                : kinds[request.apiKey().id];
+    }
+
+    private Kind senderOf(FetchRequest fetch) {
+        return fetch.isFromFollower() ? followerFetches : consumerFetches;
+    }
+
+    /** The metrics of one name of requests. Threads that miss one at the same time get the same from {@link CheapMetrics}. */
+    private final class Kind {
+        private final String name;
+        private final AtomicReferenceArray<Meter> byVersion;
+        private final AtomicReferenceArray<Meter> byError = new AtomicReferenceArray<>(Errors.values().length);
+        private volatile Durations durations;
+
+        Kind(String name, ApiKeys key) {
+            this.name = name;
+            this.byVersion = new AtomicReferenceArray<>(key.latestVersion() + 1);
         }
-        return request.body() instanceof FetchRequest fetch
-                ? List.of(fetch.isFromFollower() ? "FetchFollower" : "FetchConsumer", name)
-                : List.of(name);
-    }
 
-    private Meter newRate(Kind kind) {
-        return requests.newMeter(RATE, "requests", TimeUnit.SECONDS, tags(kind));
-    }
+        void count(short version) {
+            // ApiVersions is answered in any version.
+            boolean known = version >= 0 && version < byVersion.length();
+            Meter meter = known ? byVersion.get(version) : null;
+            if (meter == null) {
+                meter = metrics.meter(RATE, "requests", tags(name, "version", String.valueOf(version)));
+                if (known) {
+                    byVersion.set(version, meter);
+                }
+            }
+            meter.mark();
+        }
 
-    private Meter newErrors(Failure failure) {
-        return requests.newMeter(ERRORS, "requests", TimeUnit.SECONDS, tags(failure));
-    }
+        @SuppressWarnings("EnumOrdinal") // an index that is never stored
+        void countErrors(Errors error, int count) {
+            Meter meter = byError.get(error.ordinal());
+            if (meter == null) {
+                meter = metrics.meter(ERRORS, "requests", tags(name, "error", error.name()));
+                byError.set(error.ordinal(), meter);
+            }
+            meter.mark(count);
+        }
 
-    private static Map<String, String> tags(Kind kind) {
-        return tags(kind.request(), "version", String.valueOf(kind.version()));
-    }
-
-    private static Map<String, String> tags(Failure failure) {
-        return tags(failure.request(), "error", failure.error().name());
+        Durations durations() {
+            if (durations == null) {
+                durations = new Durations(name);
+            }
+            return durations;
+        }
     }
 
     /** In Kafka's order, since exporters match MBean names as text. */
@@ -130,7 +168,7 @@ final class RequestMetrics implements AutoCloseable {
         }
 
         private Histogram histogram(String name) {
-            return requests.newHistogram(name, true, tags);
+            return metrics.histogram(name, tags);
         }
 
         void update(RequestTimes times, int requestBytes) {
@@ -145,29 +183,13 @@ final class RequestMetrics implements AutoCloseable {
         }
 
         private static long toMs(long nanos) {
-            return Math.round(nanos / 1e6);
-        }
-
-        void remove() {
-            for (String name : List.of(
-                    "RequestQueueTimeMs",
-                    "LocalTimeMs",
-                    "RemoteTimeMs",
-                    "ThrottleTimeMs",
-                    "ResponseQueueTimeMs",
-                    "ResponseSendTimeMs",
-                    "TotalTimeMs",
-                    "RequestBytes")) {
-                requests.removeMetric(name, tags);
-            }
+            return (nanos + 500_000) / 1_000_000;
         }
     }
 
     @Override
     public void close() {
-        rates.keySet().forEach(kind -> requests.removeMetric(RATE, tags(kind)));
-        errors.keySet().forEach(failure -> requests.removeMetric(ERRORS, tags(failure)));
-        durations.values().forEach(Durations::remove);
+        metrics.close();
         channel.removeMetric(QUEUE_SIZE);
         channel.removeMetric(RESPONSE_QUEUE_SIZE);
     }

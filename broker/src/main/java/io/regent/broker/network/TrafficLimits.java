@@ -33,6 +33,11 @@ public interface TrafficLimits {
         public static final Verdict WITHIN_QUOTA = new Verdict(true, 0);
     }
 
+    /** If false, {@link #throttleMs} returns 0 for every request, and a caller need not measure one. */
+    default boolean hasClientQuotas() {
+        return true;
+    }
+
     /** Counts a request, and returns how long to stop reading from its connection, in ms. Called once per request. */
     int throttleMs(ServedRequest served);
 

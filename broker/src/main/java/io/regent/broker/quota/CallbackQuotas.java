@@ -9,6 +9,11 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
 /** Lets the plug-in of {@code client.quota.callback.class} decide (KIP-257). Any thread may call it. */
 record CallbackQuotas(ClientQuotaCallback callback) implements QuotaSource {
     @Override
+    public boolean isEmpty() {
+        return false;
+    }
+
+    @Override
     public Optional<Limit> limit(QuotaKind kind, KafkaPrincipal user, String clientId) {
         Map<String, String> tags = callback.quotaMetricTags(kind.type, user, clientId);
         // No limit is kept here that could be reset, but plug-ins count on this call to bring theirs up to date.

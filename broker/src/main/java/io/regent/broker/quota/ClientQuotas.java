@@ -104,7 +104,15 @@ public final class ClientQuotas implements TrafficLimits {
     }
 
     @Override
+    public boolean hasClientQuotas() {
+        return !source.isEmpty();
+    }
+
+    @Override
     public int throttleMs(ServedRequest served) {
+        if (source.isEmpty()) {
+            return 0;
+        }
         Request request = served.request();
         if (request.body() instanceof ProduceRequest produce) {
             int forBytesMs = limit(QuotaKind.PRODUCE, request)
@@ -164,7 +172,7 @@ public final class ClientQuotas implements TrafficLimits {
 
     /** The quota that applies to the request's sender, if there is one. */
     private Optional<Limit> limit(QuotaKind kind, Request request) {
-        return request.isFromBroker()
+        return source.isEmpty() || request.isFromBroker()
                 ? Optional.empty()
                 : source.limit(
                         kind,

@@ -16,13 +16,40 @@ import org.apache.kafka.common.utils.Sanitizer;
  * name is empty: a client without an id is limited by the quota of its user alone.
  */
 final class ConfiguredQuotas implements QuotaSource {
+    /** Clients choose their ids, so these two bound the memory of the kept decisions. */
+    private static final int MAX_DECISIONS = 20_000;
+
+    private static final int MAX_KEPT_ID_LENGTH = 256;
+
     private final Map<QuotaEntity, Map<QuotaKind, Double>> entities = new ConcurrentHashMap<>();
+
+    /** Null while there is no quota. A change replaces the map, so that a decision from before it is never found. */
+    private volatile Map<Client, Optional<Limit>> decided;
+
+    private record Client(QuotaKind kind, String user, String clientId) {}
+
+    @Override
+    public boolean isEmpty() {
+        return decided == null;
+    }
 
     @Override
     public Optional<Limit> limit(QuotaKind kind, KafkaPrincipal user, String clientId) {
-        if (entities.isEmpty()) {
+        Map<Client, Optional<Limit>> known = decided;
+        if (known == null) {
             return Optional.empty();
         }
+        if (clientId.length() > MAX_KEPT_ID_LENGTH) {
+            return decide(kind, user, clientId);
+        }
+        Client client = new Client(kind, user.getName(), clientId);
+        if (known.size() >= MAX_DECISIONS) {
+            known.clear();
+        }
+        return known.computeIfAbsent(client, absent -> decide(kind, user, clientId));
+    }
+
+    private Optional<Limit> decide(QuotaKind kind, KafkaPrincipal user, String clientId) {
         return first(kind, QuotaEntity.precedence(user.getName(), clientId))
                 .map(closest -> closest.getKey().sharedBy(user.getName(), clientId))
                 .flatMap(sharing -> first(kind, sharing.withDefaults())
@@ -48,11 +75,12 @@ final class ConfiguredQuotas implements QuotaSource {
     }
 
     @Override
-    public void set(QuotaEntity entity, Map<QuotaKind, Double> quotas) {
+    public synchronized void set(QuotaEntity entity, Map<QuotaKind, Double> quotas) {
         if (quotas.isEmpty()) {
             entities.remove(entity);
         } else {
             entities.put(entity, quotas);
         }
+        decided = entities.isEmpty() ? null : new ConcurrentHashMap<>();
     }
 }

@@ -2,6 +2,7 @@ package io.regent.broker.quota;
 
 import io.regent.broker.network.TrafficLimits.Verdict;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.MetricName;
@@ -28,6 +29,14 @@ final class RateLimits {
     private final Time time;
     private final int samples;
     private final int windowSeconds;
+
+    private record Measured(Sensor sensor, KafkaMetric metric) {}
+
+    /** The sensors by the names of their metrics. Expired ones are removed whenever it has doubled. */
+    private final Map<MetricName, Measured> measured = new ConcurrentHashMap<>();
+
+    /** Guarded by this. */
+    private int sweepAtSize;
 
     /**
      * @param samples over how many windows rates are measured
@@ -109,14 +118,32 @@ final class RateLimits {
         }
     }
 
+    /** Without a lock while the sensor has not expired and its limit is the same. */
+    private Sensor sensor(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
+        Measured known = measured.get(name);
+        return known != null
+                        && known.metric() == metrics.metric(name)
+                        && known.metric().config().quota().bound() == perSecond
+                ? known.sensor()
+                : setUp(name, perSecond, statistic);
+    }
+
     /** The limit is set on the metric, not on the sensor, so that it can change. */
-    private synchronized Sensor sensor(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
+    private synchronized Sensor setUp(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
         Sensor sensor = metrics.sensor(keyOf(name), null, INACTIVE_SECONDS);
         KafkaMetric metric = metrics.metric(name);
         if (metric == null) {
             sensor.add(name, statistic.get(), limit(perSecond));
         } else if (metric.config().quota().bound() != perSecond) {
             metric.config(limit(perSecond));
+        }
+        if (measured.size() >= sweepAtSize) {
+            measured.values().removeIf(known -> metrics.metric(known.metric().metricName()) == null);
+            sweepAtSize = 2 * measured.size() + 1;
+        }
+        KafkaMetric present = metrics.metric(name);
+        if (present != null) {
+            measured.put(name, new Measured(sensor, present));
         }
         return sensor;
     }

@@ -5,6 +5,7 @@ import static io.regent.broker.replica.control.TestRecords.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.yammer.metrics.core.Meter;
+import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.serving.AppendRequest;
 import java.nio.file.Path;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.apache.kafka.storage.log.metrics.BrokerTopicMetrics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,5 +81,26 @@ class TopicTrafficTest {
 
             assertThat(counts()).isEmpty();
         }
+    }
+
+    @Test
+    void theBeansOfAllTopicsAreKafkas() {
+        BrokerTopicMetrics kafkas = new BrokerTopicMetrics(false);
+        Map<String, String> expected = eventTypesOfAllTopics();
+        kafkas.close();
+
+        try (TopicTraffic unused = new TopicTraffic()) {
+            assertThat(eventTypesOfAllTopics()).isNotEmpty().isEqualTo(expected);
+        }
+    }
+
+    private static Map<String, String> eventTypesOfAllTopics() {
+        Map<String, String> types = new TreeMap<>();
+        KafkaYammerMetrics.defaultRegistry().allMetrics().forEach((name, metric) -> {
+            if (name.getType().equals("BrokerTopicMetrics") && !name.hasScope()) {
+                types.put(name.getMBeanName(), ((Meter) metric).eventType());
+            }
+        });
+        return types;
     }
 }

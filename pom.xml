@@ -59,6 +59,9 @@
     <yammer.version>2.2.0</yammer.version>
     <dropwizard.version>4.1.12.1</dropwizard.version>
     <snappy.version>1.1.10.5</snappy.version>
+    <!-- The versions that kafka-clients uses. -->
+    <lz4.version>1.10.1</lz4.version>
+    <zstd.version>1.5.6-4</zstd.version>
     <jose4j.version>0.9.6</jose4j.version>
     <kerby.version>2.1.0</kerby.version>
     <junit.version>5.14.4</junit.version>
@@ -249,6 +252,16 @@
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
         <version>${snappy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.threads.Blocking;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
@@ -36,6 +37,7 @@ final class DuplicateSearch {
         if (!isEarlier) {
             return Optional.empty();
         }
+        Blocking.begins();
         long end = producer.firstDataOffset();
         long from = Math.max(0, end - LOOK_BACK);
         for (LogSegment segment : segments.values(from, end)) {

@@ -14,12 +14,14 @@ public final class FollowerAppend {
     /**
      * Appends records with the offsets and leader epochs that they have.
      *
+     * @param newestEpoch the append stops before the first batch of a newer leader epoch
      * @param restartAt empties the log, so that it begins at the offset given
      * @throws UnexpectedAppendOffsetException when they begin below the end of a log that is not empty
      */
-    public static LogAppendInfo append(PartitionLog log, MemoryRecords records, LongConsumer restartAt) {
+    public static LogAppendInfo append(
+            PartitionLog log, MemoryRecords records, int newestEpoch, LongConsumer restartAt) {
         try {
-            return log.appendAsFollower(records);
+            return log.appendAsFollower(records, newestEpoch);
         } catch (UnexpectedAppendOffsetException e) {
             long end = log.logEndOffset();
             // The other log may start within a batch (DeleteRecords). An empty replica then begins at that batch.
@@ -27,7 +29,7 @@ public final class FollowerAppend {
                 throw e;
             }
             restartAt.accept(e.firstOffset());
-            return log.appendAsFollower(records);
+            return log.appendAsFollower(records, newestEpoch);
         }
     }
 }

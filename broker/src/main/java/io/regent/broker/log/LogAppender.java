@@ -1,12 +1,15 @@
 package io.regent.broker.log;
 
 import io.regent.broker.log.batch.BatchChecks;
+import io.regent.broker.log.batch.CheckedRecords;
 import io.regent.broker.log.batch.DecompressionBuffers;
 import io.regent.broker.log.batch.FetchedRecordsSplitter;
 import io.regent.broker.log.batch.IndexRoom;
 import io.regent.broker.log.batch.UnreadableRecords;
+import io.regent.broker.log.batch.UsualBatch;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -29,6 +32,7 @@ import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogValidator;
 import org.apache.kafka.storage.internals.log.OffsetIndex;
+import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 import org.apache.kafka.storage.internals.log.RollParams;
@@ -70,12 +74,37 @@ final class LogAppender {
     /**
      * Assigns offsets and appends.
      *
-     * @return {@code info}, now with the offsets; those of the earlier append if the producer sent a duplicate
+     * @param usual the one batch of {@code checked}, if its records are validated already
+     * @return the offsets; those of the earlier append if the producer sent a duplicate
      */
     LogAppendInfo asLeader(
-            MemoryRecords records, LogAppendInfo info, int leaderEpoch, AppendOrigin origin, VerificationGuard guard)
+            CheckedRecords checked,
+            Optional<UsualBatch> usual,
+            int leaderEpoch,
+            AppendOrigin origin,
+            VerificationGuard guard,
+            long nowMs)
             throws IOException {
+        store.requireOpen();
         LogConfig config = store.config();
+        CheckedRecords stamped = checked;
+        if (usual.isPresent()) {
+            usual.get()
+                    .stamp(store.endOffset(), leaderEpoch, store.environment().time(), checked.info());
+        } else {
+            stamped = validateAndStamp(checked.records(), checked.info(), config, leaderEpoch, origin);
+        }
+        int bytes = stamped.records().sizeInBytes();
+        if (bytes > config.segmentSize) {
+            throw new RecordBatchTooLargeException("Records of " + bytes + " bytes for " + store.topicPartition()
+                    + " exceed segment.bytes " + config.segmentSize);
+        }
+        return append(stamped, origin, guard, nowMs);
+    }
+
+    /** With Kafka's validator, which converts and recompresses as needed, and words every refusal. */
+    private CheckedRecords validateAndStamp(
+            MemoryRecords records, LogAppendInfo info, LogConfig config, int leaderEpoch, AppendOrigin origin) {
         PrimitiveRef.LongRef offset = PrimitiveRef.ofLong(store.endOffset());
         info.setFirstOffset(offset.value);
         LogValidator.ValidationResult result = validate(records, info, config, leaderEpoch, origin, offset);
@@ -88,11 +117,8 @@ final class LogAppender {
         if (result.messageSizeMaybeChanged) {
             requireSizes(result.validatedRecords, config.maxMessageSize());
         }
-        if (result.validatedRecords.sizeInBytes() > config.segmentSize) {
-            throw new RecordBatchTooLargeException("Records of " + result.validatedRecords.sizeInBytes() + " bytes for "
-                    + store.topicPartition() + " exceed segment.bytes " + config.segmentSize);
-        }
-        return append(result.validatedRecords, info, origin, guard);
+        return BatchChecks.summarize(result.validatedRecords, info.logStartOffset())
+                .with(info);
     }
 
     private LogValidator.ValidationResult validate(
@@ -150,13 +176,15 @@ final class LogAppender {
      *
      * @throws UnexpectedAppendOffsetException when the records begin below the log end
      */
-    LogAppendInfo asFollower(MemoryRecords records, LogAppendInfo info) throws IOException {
+    LogAppendInfo asFollower(CheckedRecords checked, long nowMs) throws IOException {
+        store.requireOpen();
+        LogAppendInfo info = checked.info();
         // The first offset of a batch before v2 is known only by decompressing it. It is needed for an empty log, whose
         // start
         // may be within the batch: a segment must hold no offset below its own.
         boolean mayOverlap = info.firstOrLastOffsetOfFirstBatch() < store.endOffset()
                 || store.endOffset() == watermarks.logStartOffset();
-        long first = mayOverlap ? records.firstBatch().baseOffset() : info.firstOrLastOffsetOfFirstBatch();
+        long first = mayOverlap ? checked.first().baseOffset() : info.firstOrLastOffsetOfFirstBatch();
         if (first < store.endOffset()) {
             throw new UnexpectedAppendOffsetException(
                     "Records " + first + " to " + info.lastOffset() + " of " + store.topicPartition()
@@ -164,35 +192,34 @@ final class LogAppender {
                     first,
                     info.lastOffset());
         }
-        List<MemoryRecords> pieces = FetchedRecordsSplitter.of(records, store.config());
+        List<MemoryRecords> pieces = FetchedRecordsSplitter.of(checked.records(), store.config());
         if (pieces.size() == 1) {
-            return append(records, info, AppendOrigin.REPLICATION, VerificationGuard.SENTINEL);
+            return append(checked, AppendOrigin.REPLICATION, VerificationGuard.SENTINEL, nowMs);
         }
         for (MemoryRecords piece : pieces) {
             LogAppendInfo unused = append(
-                    piece,
                     BatchChecks.summarize(piece, info.logStartOffset()),
                     AppendOrigin.REPLICATION,
-                    VerificationGuard.SENTINEL);
+                    VerificationGuard.SENTINEL,
+                    nowMs);
         }
         return info;
     }
 
-    private LogAppendInfo append(
-            MemoryRecords records, LogAppendInfo info, AppendOrigin origin, VerificationGuard guard)
+    private LogAppendInfo append(CheckedRecords checked, AppendOrigin origin, VerificationGuard guard, long nowMs)
             throws IOException {
-        LogSegment segment = maybeRoll(records, info);
+        MemoryRecords records = checked.records();
+        LogAppendInfo info = checked.info();
+        LogSegment segment = maybeRoll(checked, nowMs);
         LogOffsetMetadata first =
                 new LogOffsetMetadata(info.firstOrLastOffsetOfFirstBatch(), segment.baseOffset(), segment.size());
-        ProducerValidation.Outcome outcome = producerValidation.check(first, records, origin, guard);
+        ProducerValidation.Outcome outcome = producerValidation.check(first, checked.batches(), origin, guard);
         if (outcome.duplicate().isPresent()) {
             return duplicateOf(outcome.duplicate().get(), info);
         }
-        assignEpochs(records);
+        assignEpochs(checked);
         write(records, segment, outcome, info.lastOffset());
         store.appended(info.lastOffset(), records);
-        watermarks.limitToEnd();
-        watermarks.refreshFirstUnstable();
         snapshots.appended(records.sizeInBytes());
         return info;
     }
@@ -225,18 +252,17 @@ final class LogAppender {
         }
     }
 
-    private LogSegment maybeRoll(MemoryRecords records, LogAppendInfo info) throws IOException {
+    private LogSegment maybeRoll(CheckedRecords checked, long nowMs) throws IOException {
         LogConfig config = store.config();
+        LogAppendInfo info = checked.info();
+        int bytes = checked.records().sizeInBytes();
         RollParams params = new RollParams(
-                config.maxSegmentMs(),
-                config.segmentSize,
-                info.maxTimestamp(),
-                info.lastOffset(),
-                records.sizeInBytes(),
-                store.environment().time().milliseconds());
+                config.maxSegmentMs(), config.segmentSize, info.maxTimestamp(), info.lastOffset(), bytes, nowMs);
         LogSegment active = store.active();
+        // The segment itself looks for room for one entry, which is all that one batch needs.
         if (!active.shouldRoll(params)
-                && hasIndexRoom(active, IndexRoom.entriesFor(records, store.smallestIndexInterval()))) {
+                && (checked.batchCount() == 1
+                        || hasIndexRoom(active, IndexRoom.entriesFor(bytes, store.smallestIndexInterval())))) {
             return active;
         }
         // Formats before v2 do not have the first offset. This is a lower bound of it, near enough to the last offset
@@ -247,7 +273,7 @@ final class LogAppender {
         return maintenance.roll(OptionalLong.of(first));
     }
 
-    private static boolean hasIndexRoom(LogSegment segment, int entries) throws IOException {
+    private static boolean hasIndexRoom(LogSegment segment, long entries) throws IOException {
         OffsetIndex offsets = segment.offsetIndex();
         TimeIndex times = segment.timeIndex();
         // A time index keeps its last entry for the roll.
@@ -262,8 +288,8 @@ final class LogAppender {
         return info;
     }
 
-    private void assignEpochs(MemoryRecords records) {
-        for (RecordBatch batch : records.batches()) {
+    private void assignEpochs(CheckedRecords checked) {
+        for (RecordBatch batch : checked.batches()) {
             if (batch.magic() >= RecordBatch.MAGIC_VALUE_V2) {
                 epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
             } else if (epochs.nonEmpty()) {
@@ -276,10 +302,17 @@ final class LogAppender {
 
     private void applyProducers(ProducerValidation.Outcome outcome, LogSegment segment, long lastOffset)
             throws IOException {
-        outcome.updates().forEach(producers::update);
+        for (ProducerAppendInfo update : outcome.updates()) {
+            if (update.startedTransactions().isEmpty()) {
+                producers.update(update);
+            } else {
+                // Before the log end moves: from then on the high watermark may pass the transaction's start.
+                watermarks.changeTransactions(() -> producers.update(update));
+            }
+        }
         for (CompletedTxn transaction : outcome.completed()) {
             segment.updateTxnIndex(transaction, producers.lastStableOffset(transaction));
-            producers.completeTxn(transaction);
+            watermarks.changeTransactions(() -> producers.completeTxn(transaction));
         }
         // Also when no producer wrote: a snapshot must be named after the offset that it covers.
         producers.updateMapEndOffset(lastOffset + 1);

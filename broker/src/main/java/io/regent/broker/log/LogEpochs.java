@@ -2,10 +2,12 @@ package io.regent.broker.log;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.util.Scheduler;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
+import org.apache.kafka.storage.internals.log.EpochEntry;
 
 /**
  * A log's leader epochs and where each began, kept in memory and written in the background. Any thread may call it. The
@@ -13,6 +15,9 @@ import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
  */
 final class LogEpochs extends LeaderEpochFileCache {
     private final EpochCheckpoint checkpoint;
+
+    /** The newest entry, or null if that is not known. Each appended batch is compared with it, without the cache's lock. */
+    private volatile EpochEntry newest;
 
     private LogEpochs(TopicPartition topicPartition, EpochCheckpoint checkpoint) {
         super(topicPartition, checkpoint, new AtOnce());
@@ -22,6 +27,49 @@ final class LogEpochs extends LeaderEpochFileCache {
     /** Reads the epochs in the log's directory. */
     static LogEpochs open(File dir, LogEnvironment environment) throws IOException {
         return new LogEpochs(LogDirNames.parse(dir), new EpochCheckpoint(dir, environment));
+    }
+
+    @Override
+    public void assign(int epoch, long startOffset) {
+        EpochEntry known = newest;
+        if (known == null || known.epoch != epoch || startOffset < known.startOffset) {
+            super.assign(epoch, startOffset);
+            changed();
+        }
+    }
+
+    @Override
+    public void assign(List<EpochEntry> entries) {
+        super.assign(entries);
+        changed();
+    }
+
+    @Override
+    public void truncateFromEndAsyncFlush(long endOffset) {
+        super.truncateFromEndAsyncFlush(endOffset);
+        changed();
+    }
+
+    @Override
+    public void truncateFromStartAsyncFlush(long startOffset) {
+        super.truncateFromStartAsyncFlush(startOffset);
+        changed();
+    }
+
+    @Override
+    public void clearAndFlush() {
+        super.clearAndFlush();
+        changed();
+    }
+
+    @Override
+    public void clear() {
+        super.clear();
+        changed();
+    }
+
+    private synchronized void changed() {
+        newest = latestEntry().orElse(null);
     }
 
     /** Returns when all epochs are on disk. The recovery point must not pass records whose epoch is not. */

@@ -80,7 +80,7 @@ public final class LogLoader {
         this.origin = origin;
         this.environment = environment;
         this.topicPartition = LogDirNames.parse(dir);
-        this.segments = new LogSegments(topicPartition);
+        this.segments = new Segments(topicPartition);
         this.files = new SegmentFiles(environment, segments);
         this.producers = newProducers();
         this.epochs = LogEpochs.open(dir, environment);

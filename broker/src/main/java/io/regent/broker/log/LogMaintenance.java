@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.threads.Blocking;
 import java.io.File;
 import java.io.IOException;
 import java.util.Collection;
@@ -42,6 +43,7 @@ public final class LogMaintenance {
     }
 
     LogSegment roll(OptionalLong expectedNextOffset) throws IOException {
+        Blocking.begins();
         synchronized (lock) {
             LogSegment fresh = store.roll(expectedNextOffset);
             // A snapshot at the segment's start lets recovery begin there. Its fsync waits for the flush below.
@@ -67,6 +69,7 @@ public final class LogMaintenance {
      * meanwhile, the recovery point stays: it must not pass records that were appended since.
      */
     void flush(long offset) {
+        Blocking.begins();
         int truncations;
         long upTo;
         synchronized (lock) {
@@ -96,12 +99,20 @@ public final class LogMaintenance {
             store.truncateBeyondEnd();
             // Producer state that seems to be at the log end already would not be loaded again.
             producers.updateMapEndOffset(end + 1);
-            producerLoader.rebuild(producers, watermarks.logStartOffset(), end, false);
-            watermarks.refreshFirstUnstable();
+            rebuildProducers(end);
         }
     }
 
+    private void rebuildProducers(long end) throws IOException {
+        watermarks.changeTransactions(() -> producerLoader.rebuild(producers, watermarks.logStartOffset(), end, false));
+    }
+
     boolean raiseLogStart(long offset, LogStartOffsetIncrementReason reason) {
+        if (offset <= watermarks.logStartOffset()) {
+            // As after nearly every fetch of a follower.
+            store.requireOpen();
+            return false;
+        }
         synchronized (lock) {
             if (offset > watermarks.highWatermark()) {
                 throw new OffsetOutOfRangeException("The log start offset of " + store.topicPartition()
@@ -114,8 +125,7 @@ public final class LogMaintenance {
             watermarks.raiseLogStart(offset);
             LOG.info("Advancing the log start offset of {} to {}: {}", store.topicPartition(), offset, reason);
             epochs.truncateFromStartAsyncFlush(offset);
-            producers.onLogStartOffsetIncremented(offset);
-            watermarks.refreshFirstUnstable();
+
             return true;
         }
     }
@@ -174,9 +184,8 @@ public final class LogMaintenance {
             deleteSnapshots(store.truncateTo(offset));
             epochs.truncateFromEndAsyncFlush(offset);
             watermarks.moveLogStart(Math.min(offset, watermarks.logStartOffset()));
-            producerLoader.rebuild(producers, watermarks.logStartOffset(), offset, false);
+            rebuildProducers(offset);
             watermarks.limitToEnd();
-            watermarks.refreshFirstUnstable();
             return flushed ? Truncated.FLUSHED : Truncated.UNFLUSHED;
         }
     }
@@ -188,9 +197,9 @@ public final class LogMaintenance {
             epochs.clearAndFlush();
             // Recovery would keep the former epochs that begin below the recovery point.
             epochs.flushPending();
-            producers.truncateFullyAndStartAt(offset);
+            watermarks.changeTransactions(() -> producers.truncateFullyAndStartAt(offset));
             watermarks.moveLogStart(logStartOffset.orElse(offset));
-            producerLoader.rebuild(producers, watermarks.logStartOffset(), offset, false);
+            rebuildProducers(offset);
             watermarks.update(store.end());
         }
     }

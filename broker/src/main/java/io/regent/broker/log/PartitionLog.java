@@ -2,6 +2,8 @@ package io.regent.broker.log;
 
 import io.regent.broker.log.batch.AppendFailure;
 import io.regent.broker.log.batch.BatchChecks;
+import io.regent.broker.log.batch.CheckedRecords;
+import io.regent.broker.log.batch.UsualBatch;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;
@@ -139,36 +141,44 @@ public final class PartitionLog {
      */
     public LogAppendInfo appendAsLeader(
             MemoryRecords records, int leaderEpoch, AppendOrigin origin, VerificationGuard guard) {
-        LogAppendInfo info = checks.forLeader(records, origin, config().maxMessageSize(), watermarks.logStartOffset());
-        if (info.validBytes() == 0) {
-            return info;
+        LogConfig config = config();
+        CheckedRecords checked =
+                checks.forLeader(records, origin, config.maxMessageSize(), watermarks.logStartOffset());
+        if (checked.batchCount() == 0) {
+            return checked.info();
         }
-        MemoryRecords whole = BatchChecks.trimmed(records, info.validBytes());
-        return append(() -> appender.asLeader(whole, info, leaderEpoch, origin, guard));
+        long nowMs = store.environment().time().milliseconds();
+        Optional<UsualBatch> usual = UsualBatch.validate(checked, config, nowMs);
+        return append(() -> appender.asLeader(checked, usual, leaderEpoch, origin, guard, nowMs));
+    }
+
+    /** As {@link #appendAsFollower(MemoryRecords, int)}, of any leader epoch. */
+    public LogAppendInfo appendAsFollower(MemoryRecords records) {
+        return appendAsFollower(records, Integer.MAX_VALUE);
     }
 
     /**
-     * Appends records as the leader stamped them.
+     * Appends records as the leader stamped them, up to the first batch of a leader epoch above {@code newestEpoch}.
      *
      * @throws UnexpectedAppendOffsetException when they begin below the log end
      * @throws org.apache.kafka.common.errors.CorruptRecordException when a batch is damaged
      */
-    public LogAppendInfo appendAsFollower(MemoryRecords records) {
-        LogAppendInfo info = checks.forFollower(records, watermarks.logStartOffset());
-        if (info.validBytes() == 0) {
-            return info;
+    public LogAppendInfo appendAsFollower(MemoryRecords records, int newestEpoch) {
+        CheckedRecords checked = checks.forFollower(records, newestEpoch, watermarks.logStartOffset());
+        if (checked.batchCount() == 0) {
+            return checked.info();
         }
-        MemoryRecords whole = BatchChecks.trimmed(records, info.validBytes());
-        return append(() -> appender.asFollower(whole, info));
+        long nowMs = store.environment().time().milliseconds();
+        return append(() -> appender.asFollower(checked, nowMs));
     }
 
     private LogAppendInfo append(LogEnvironment.DiskWork<LogAppendInfo> work) {
         synchronized (lock) {
-            LogAppendInfo info = store.onDisk("appending", () -> {
-                store.requireOpen();
-                return work.run();
-            });
-            if (store.unflushedMessages() >= config().flushInterval) {
+            LogAppendInfo info = store.onDisk("appending", work);
+            if (store.isFlushDue()) {
+                // Under the lock, for which the high watermark waits meanwhile: consumers get these records once they
+                // are on disk.
+
                 flush();
             }
             return info;
@@ -250,7 +260,7 @@ public final class PartitionLog {
         return watermarks.maybeIncrement(metadata);
     }
 
-    /** Sets the one listener, which is notified of every change of the high watermark, under the log's lock. */
+    /** Sets the one listener, which is notified of every change of the high watermark, in order. It must not block or change this log. */
     public void setOffsetsListener(LogOffsetsListener listener) {
         watermarks.listen(listener);
     }

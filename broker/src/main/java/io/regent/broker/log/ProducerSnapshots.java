@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.threads.Blocking;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -39,7 +40,11 @@ final class ProducerSnapshots {
             return;
         }
         bytesSince = 0;
-        if (producers.isEmpty() || producers.takeSnapshot(false).isEmpty()) {
+        if (producers.isEmpty()) {
+            return;
+        }
+        Blocking.begins();
+        if (producers.takeSnapshot(false).isEmpty()) {
             return;
         }
         taken.add(producers.mapEndOffset());

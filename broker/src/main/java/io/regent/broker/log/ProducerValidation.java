@@ -10,7 +10,6 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.record.DefaultRecordBatch;
-import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.BatchMetadata;
@@ -38,7 +37,9 @@ final class ProducerValidation {
 
     /** What an append changes in producer state; a duplicate is not appended. */
     record Outcome(
-            Collection<ProducerAppendInfo> updates, List<CompletedTxn> completed, Optional<BatchMetadata> duplicate) {}
+            Collection<ProducerAppendInfo> updates, List<CompletedTxn> completed, Optional<BatchMetadata> duplicate) {
+        static final Outcome NONE = new Outcome(List.of(), List.of(), Optional.empty());
+    }
 
     /**
      * Checks every batch that has a producer id. An unknown producer may begin with any sequence number: its state may
@@ -51,12 +52,15 @@ final class ProducerValidation {
      * @throws InvalidTxnStateException on a transactional record that no transaction is known to hold
      * @throws NotEnoughReplicasException on a batch that comes before an earlier one of its transaction
      */
-    Outcome check(LogOffsetMetadata first, MemoryRecords records, AppendOrigin origin, VerificationGuard guard)
+    Outcome check(
+            LogOffsetMetadata first,
+            Iterable<? extends RecordBatch> batches,
+            AppendOrigin origin,
+            VerificationGuard guard)
             throws IOException {
-        Map<Long, ProducerAppendInfo> updates = new HashMap<>();
-        List<CompletedTxn> completed = new ArrayList<>();
+        Changes changes = new Changes();
         int position = first.relativePositionInSegment;
-        for (RecordBatch batch : records.batches()) {
+        for (RecordBatch batch : batches) {
             if (batch.hasProducerId()) {
                 Optional<BatchMetadata> duplicate = duplicateOf(batch, origin);
                 if (duplicate.isPresent()) {
@@ -66,9 +70,7 @@ final class ProducerValidation {
                 Optional<LogOffsetMetadata> transactionStart = batch.isTransactional()
                         ? Optional.of(new LogOffsetMetadata(batch.baseOffset(), first.segmentBaseOffset, position))
                         : Optional.empty();
-                updates.computeIfAbsent(batch.producerId(), id -> producers.prepareUpdate(id, origin))
-                        .append(batch, transactionStart)
-                        .ifPresent(completed::add);
+                changes.add(batch, origin, transactionStart);
                 if (batch.isTransactional()) {
                     // The transaction is open or over now; a later one needs a verification of its own.
                     producers.clearVerificationStateEntry(batch.producerId());
@@ -76,7 +78,42 @@ final class ProducerValidation {
             }
             position += batch.sizeInBytes();
         }
-        return new Outcome(updates.values(), completed, Optional.empty());
+        return changes.outcome();
+    }
+
+    /** Collects an outcome. Most appends have one producer and end no transaction, and need no collections. */
+    private final class Changes {
+        private ProducerAppendInfo first;
+        private Map<Long, ProducerAppendInfo> several;
+        private List<CompletedTxn> completed = List.of();
+
+        void add(RecordBatch batch, AppendOrigin origin, Optional<LogOffsetMetadata> transactionStart) {
+            Optional<CompletedTxn> ended = updateOf(batch.producerId(), origin).append(batch, transactionStart);
+            if (ended.isPresent()) {
+                completed = completed.isEmpty() ? new ArrayList<>() : completed;
+                completed.add(ended.get());
+            }
+        }
+
+        private ProducerAppendInfo updateOf(long producerId, AppendOrigin origin) {
+            if (first == null) {
+                first = producers.prepareUpdate(producerId, origin);
+            }
+            if (first.producerId() == producerId) {
+                return first;
+            }
+            if (several == null) {
+                several = new HashMap<>();
+                several.put(first.producerId(), first);
+            }
+            return several.computeIfAbsent(producerId, id -> producers.prepareUpdate(id, origin));
+        }
+
+        Outcome outcome() {
+            return first == null
+                    ? Outcome.NONE
+                    : new Outcome(several == null ? List.of(first) : several.values(), completed, Optional.empty());
+        }
     }
 
     private Optional<BatchMetadata> duplicateOf(RecordBatch batch, AppendOrigin origin) throws IOException {

@@ -31,6 +31,7 @@ public final class SegmentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
 
     private final TopicPartition topicPartition;
+    private final String logDir;
     private final LogEnvironment environment;
     private final LogSegments segments;
     private final SegmentFiles files;
@@ -48,6 +49,7 @@ public final class SegmentStore {
 
     SegmentStore(File dir, LogConfig config, LogSegments segments, LogEnvironment environment, LoadedLog loaded) {
         this.topicPartition = LogDirNames.parse(dir);
+        this.logDir = dir.getParent();
         this.environment = environment;
         this.segments = segments;
         this.files = new SegmentFiles(environment, segments);
@@ -87,7 +89,7 @@ public final class SegmentStore {
     }
 
     String logDir() {
-        return dir.getParent();
+        return logDir;
     }
 
     LogConfig config() {
@@ -129,8 +131,9 @@ public final class SegmentStore {
         recoveryPoint = Math.max(recoveryPoint, offset);
     }
 
-    long unflushedMessages() {
-        return endOffset() - recoveryPoint;
+    /** Whether flush.messages asks for a flush. */
+    boolean isFlushDue() {
+        return endOffset() - recoveryPoint >= config.flushInterval;
     }
 
     /** Milliseconds since the log was flushed or opened, by a clock that does not jump. */

@@ -1,5 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.threads.Blocking;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
@@ -10,13 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The offsets that bound what may be read: log start, high watermark and last stable offset. Getters may be called by
- * any thread; changes take the partition log's lock. It never writes to disk.
+ * The offsets that bound what may be read: log start, high watermark and last stable offset. Any thread may call it, and getters take no
+ * lock. It never writes to disk.
+ *
+ * <p>The high watermark rises under a lock of its own, so that it does not wait for a write to a stalled disk. That lock also guards the
+ * open and unreplicated transactions in the producer state. All other changes take the partition log's lock first.
  */
 final class Watermarks {
     private static final Logger LOG = LoggerFactory.getLogger(Watermarks.class);
 
     private final Object lock;
+    private final Object marksLock = new Object();
     private final SegmentStore store;
     private final LogReader reader;
     private final ProducerStateManager producers;
@@ -55,18 +61,20 @@ final class Watermarks {
         if (!known.messageOffsetOnly()) {
             return known;
         }
-        synchronized (lock) {
-            LogOffsetMetadata located = reader.metadataOrBare(highWatermark.messageOffset);
-            set(located);
-            return located;
+        int truncations = store.truncations();
+        LogOffsetMetadata located = reader.metadataOrBare(known.messageOffset);
+        synchronized (marksLock) {
+            if (highWatermark.equals(known) && store.truncations() == truncations) {
+                highWatermark = located;
+            }
         }
+        return located;
     }
 
     long lastStableOffset() {
         long watermark = highWatermark.messageOffset;
-        return firstUnstable
-                .map(unstable -> Math.min(unstable.messageOffset, watermark))
-                .orElse(watermark);
+        Optional<LogOffsetMetadata> unstable = firstUnstable;
+        return unstable.isEmpty() ? watermark : Math.min(unstable.get().messageOffset, watermark);
     }
 
     LogOffsetMetadata lastStableMetadata() {
@@ -79,13 +87,14 @@ final class Watermarks {
         if (!unstable.get().messageOffsetOnly()) {
             return unstable.get();
         }
-        synchronized (lock) {
-            LogOffsetMetadata located = reader.metadataOrBare(unstable.get().messageOffset);
-            if (firstUnstable.equals(unstable)) {
+        int truncations = store.truncations();
+        LogOffsetMetadata located = reader.metadataOrBare(unstable.get().messageOffset);
+        synchronized (marksLock) {
+            if (firstUnstable.equals(unstable) && store.truncations() == truncations) {
                 firstUnstable = Optional.of(located);
             }
-            return located;
         }
+        return located;
     }
 
     LogOffsetSnapshot snapshot() {
@@ -97,40 +106,57 @@ final class Watermarks {
     /** Sets the high watermark, held between log start and log end. @return the offset it took */
     long update(LogOffsetMetadata wanted) {
         synchronized (lock) {
-            LogOffsetMetadata end = store.end();
-            LogOffsetMetadata bounded = wanted.messageOffset < logStartOffset
-                    ? new LogOffsetMetadata(logStartOffset)
-                    : wanted.messageOffset >= end.messageOffset ? end : wanted;
-            set(bounded);
-            return bounded.messageOffset;
+            synchronized (marksLock) {
+                set(bounded(wanted));
+                return highWatermark.messageOffset;
+            }
         }
     }
 
-    /** @return the new offset, if it changed */
-    OptionalLong maybeUpdate(long offset) {
-        synchronized (lock) {
-            long before = highWatermark.messageOffset;
-            long after = update(new LogOffsetMetadata(offset));
-            return after == before ? OptionalLong.empty() : OptionalLong.of(after);
+    private LogOffsetMetadata bounded(LogOffsetMetadata wanted) {
+        LogOffsetMetadata end = store.end();
+        if (wanted.messageOffset < logStartOffset) {
+            return new LogOffsetMetadata(logStartOffset);
         }
+        return wanted.messageOffset >= end.messageOffset ? end : wanted;
+    }
+
+    /** As {@link #update}, for a follower: one thread appends, truncates and calls this. @return the new offset, if it changed */
+    OptionalLong maybeUpdate(long offset) {
+        LogOffsetMetadata wanted = new LogOffsetMetadata(offset);
+        return bounded(wanted).messageOffset == highWatermark.messageOffset
+                ? OptionalLong.empty()
+                : OptionalLong.of(update(wanted));
     }
 
     /**
-     * Raises the high watermark, or moves it onto a newer segment at the same offset after a roll.
+     * Raises the high watermark, or moves it onto a newer segment at the same offset after a roll. Takes no lock when it stays.
      *
      * @return the former one, if it was raised
      * @throws IllegalArgumentException when the new one is beyond the log end
      */
     Optional<LogOffsetMetadata> maybeIncrement(LogOffsetMetadata wanted) {
-        if (wanted.messageOffset > store.endOffset()) {
-            throw new IllegalArgumentException("High watermark " + wanted + " of " + store.topicPartition()
-                    + " would exceed the log end offset " + store.end());
+        if (!isBehind(highWatermark, wanted)) {
+            return Optional.empty();
         }
+        if (!store.isFlushDue()) {
+            return raise(wanted);
+        }
+        // An append holds the lock until the records that flush.messages counts are on disk.
+        Blocking.begins();
         synchronized (lock) {
-            LogOffsetMetadata old = highWatermarkMetadata();
-            boolean higher = old.messageOffset < wanted.messageOffset;
-            boolean rolled = old.messageOffset == wanted.messageOffset && old.onOlderSegment(wanted);
-            if (!higher && !rolled) {
+            return raise(wanted);
+        }
+    }
+
+    private Optional<LogOffsetMetadata> raise(LogOffsetMetadata wanted) {
+        synchronized (marksLock) {
+            if (wanted.messageOffset > store.endOffset()) {
+                throw new IllegalArgumentException("High watermark " + wanted + " of " + store.topicPartition()
+                        + " would exceed the log end offset " + store.end());
+            }
+            LogOffsetMetadata old = highWatermark;
+            if (!isBehind(old, wanted)) {
                 return Optional.empty();
             }
             set(wanted);
@@ -138,9 +164,16 @@ final class Watermarks {
         }
     }
 
-    /** After a truncation or a roll: the watermark may not pass the end, nor keep a position on an older segment. */
+    private static boolean isBehind(LogOffsetMetadata old, LogOffsetMetadata wanted) {
+        return old.messageOffset < wanted.messageOffset
+                || (old.messageOffset == wanted.messageOffset && old.onOlderSegment(wanted));
+    }
+
+    /**
+     * Under the log's lock, after a truncation or a roll: the watermark may not pass the end, nor keep a position on an older segment.
+     */
     void limitToEnd() {
-        synchronized (lock) {
+        synchronized (marksLock) {
             if (highWatermark.messageOffset >= store.endOffset()) {
                 set(store.end());
             }
@@ -148,29 +181,27 @@ final class Watermarks {
     }
 
     private void set(LogOffsetMetadata next) {
-        synchronized (lock) {
-            if (next.messageOffset < highWatermark.messageOffset) {
-                LOG.warn(
-                        "The high watermark of {} decreased from {} to {}",
-                        store.topicPartition(),
-                        highWatermark.messageOffset,
-                        next.messageOffset);
-            }
-            highWatermark = next;
-            producers.onHighWatermarkUpdated(next.messageOffset);
-            listener.onHighWatermarkUpdated(next.messageOffset);
+        if (next.messageOffset < highWatermark.messageOffset) {
+            LOG.warn(
+                    "The high watermark of {} decreased from {} to {}",
+                    store.topicPartition(),
+                    highWatermark.messageOffset,
+                    next.messageOffset);
+        }
+        highWatermark = next;
+        if (firstUnstable.isPresent()) {
             refreshFirstUnstable();
         }
+        listener.onHighWatermarkUpdated(next.messageOffset);
     }
 
-    /** Raises the log start; the caller has checked that it does not pass the high watermark. */
+    /** Under the log's lock: raises the log start. The caller has checked that it does not pass the high watermark. */
     void raiseLogStart(long offset) {
-        synchronized (lock) {
+        synchronized (marksLock) {
             moveLogStart(offset);
-            if (highWatermark.messageOffset < offset) {
-                update(new LogOffsetMetadata(offset));
-            }
             store.raiseRecoveryPoint(offset);
+            producers.onLogStartOffsetIncremented(offset);
+            refreshFirstUnstable();
         }
     }
 
@@ -179,13 +210,25 @@ final class Watermarks {
         logStartOffset = offset;
     }
 
-    /** Takes the start of the oldest open transaction from the producer state. */
-    void refreshFirstUnstable() {
-        synchronized (lock) {
-            firstUnstable = producers.firstUnstableOffset().map(unstable -> {
-                boolean located = !unstable.messageOffsetOnly() && unstable.messageOffset >= logStartOffset;
-                return located ? unstable : reader.metadataOrBare(Math.max(unstable.messageOffset, logStartOffset));
-            });
+    /** Under the log's lock: runs what begins, ends or reloads transactions in the producer state. The high watermark stands meanwhile. */
+    void changeTransactions(LogEnvironment.DiskTask change) throws IOException {
+        synchronized (marksLock) {
+            change.run();
+            refreshFirstUnstable();
         }
+    }
+
+    /** Takes the start of the oldest transaction that is open or not replicated. A reader looks up its position, if that is unknown. */
+    private void refreshFirstUnstable() {
+        producers.onHighWatermarkUpdated(highWatermark.messageOffset);
+        firstUnstable = producers.firstUnstableOffset().map(unstable -> {
+            if (!unstable.messageOffsetOnly() && unstable.messageOffset >= logStartOffset) {
+                return unstable;
+            }
+            long offset = Math.max(unstable.messageOffset, logStartOffset);
+            return firstUnstable
+                    .filter(known -> known.messageOffset == offset)
+                    .orElseGet(() -> new LogOffsetMetadata(offset));
+        });
     }
 }

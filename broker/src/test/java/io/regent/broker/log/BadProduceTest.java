@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
@@ -25,6 +25,7 @@ import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -198,17 +199,21 @@ class BadProduceTest {
                 new KafkaException(new UnsatisfiedLinkError("no snappyjava in java.library.path")),
                 new NoClassDefFoundError("Could not initialize class com.github.luben.zstd.Zstd"),
                 new IllegalStateException("unexpected"))) {
-            AtomicBoolean failing = new AtomicBoolean();
-            // During an append, validation is the first to read the clock.
+            AtomicInteger readsLeft = new AtomicInteger(-1);
+            // During an append, Kafka's validator is the second to read the clock.
             PartitionLog withoutCodec = openWithClock(new FakeTime(START_MS) {
                 @Override
                 public long milliseconds() {
-                    return failing.get() ? fail(cause) : super.milliseconds();
+                    return readsLeft.decrementAndGet() == 0 ? fail(cause) : super.milliseconds();
                 }
             });
 
-            failing.set(true);
-            Throwable thrown = catchThrowable(() -> append(withoutCodec, batch("x")));
+            MemoryRecords oldFormat =
+                    MemoryRecords.withRecords(RecordBatch.MAGIC_VALUE_V1, Compression.NONE, record("k", "x"));
+            readsLeft.set(2);
+            Throwable thrown = catchThrowable(() -> append(withoutCodec, oldFormat));
+
+            assertThat(thrown).hasMessageStartingWith("The broker failed to validate");
 
             assertThat(AppendFailure.of(thrown).error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
             assertThat(withoutCodec.logEndOffset()).isZero();

@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.storage.internals.log.LogOffsetsListener;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,15 +21,10 @@ class LogProducersTest {
         append(log, idempotent(7, 0, 0, record("a", "value")));
         append(log, idempotent(8, 0, 0, record("b", "value")));
         CompletableFuture<Integer> counted = new CompletableFuture<>();
-        log.setOffsetsListener(new LogOffsetsListener() {
-            // Called under the lock.
-            @Override
-            public void onHighWatermarkUpdated(long offset) {
-                await().until(counted.completeAsync(log.producers()::count)::isDone);
-            }
-        });
+        PausingSegment.firstOf(log)
+                .beforeIndex(() -> await().until(counted.completeAsync(log.producers()::count)::isDone));
 
-        log.updateHighWatermark(log.logEndOffset());
+        append(log, "appended under the lock");
 
         assertThat(counted).isCompletedWithValue(2);
     }

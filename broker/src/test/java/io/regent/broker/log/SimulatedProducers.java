@@ -48,7 +48,7 @@ public final class SimulatedProducers {
         try {
             long offset = batch.firstBatch().baseOffset();
             ProducerValidation.Outcome outcome =
-                    validation.check(new LogOffsetMetadata(offset, 0, 0), batch, origin, guard);
+                    validation.check(new LogOffsetMetadata(offset, 0, 0), batch.batches(), origin, guard);
             if (outcome.duplicate().isPresent()) {
                 return false;
             }

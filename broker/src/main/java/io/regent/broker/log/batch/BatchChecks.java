@@ -1,5 +1,6 @@
 package io.regent.broker.log.batch;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.apache.kafka.common.InvalidRecordException;
@@ -38,7 +39,7 @@ public final class BatchChecks {
      * @throws InvalidRecordException when a client sends no batch, or a base offset other than 0
      * @throws RecordTooLargeException when a batch is longer than {@code maxMessageSize} bytes
      */
-    public LogAppendInfo forLeader(
+    public CheckedRecords forLeader(
             MemoryRecords records, AppendOrigin origin, int maxMessageSize, long logStartOffset) {
         Summary summary = new Summary();
         for (MutableRecordBatch batch : records.batches()) {
@@ -58,17 +59,20 @@ public final class BatchChecks {
         if (summary.validBytes == 0 && origin == AppendOrigin.CLIENT) {
             throw new InvalidRecordException("The records for " + topicPartition + " contain no complete batch");
         }
-        return summary.toAppendInfo(logStartOffset);
+        return summary.of(records, logStartOffset);
     }
 
     /**
-     * Checks records that a follower fetched. The leader has checked their sizes.
+     * Checks records that a follower fetched, up to the first batch of a leader epoch above {@code newestEpoch}. The leader has checked their sizes.
      *
      * @throws CorruptRecordException on a bad checksum, length, magic or codec, or offsets that do not rise
      */
-    public LogAppendInfo forFollower(MemoryRecords records, long logStartOffset) {
+    public CheckedRecords forFollower(MemoryRecords records, int newestEpoch, long logStartOffset) {
         Summary summary = new Summary();
         for (MutableRecordBatch batch : records.batches()) {
+            if (batch.partitionLeaderEpoch() > newestEpoch) {
+                break;
+            }
             requireIntact(batch);
             if (batch.lastOffset() <= summary.lastOffset) {
                 throw new CorruptRecordException("Fetched batches for " + topicPartition + " are out of order: offset "
@@ -76,16 +80,16 @@ public final class BatchChecks {
             }
             summary.add(batch, codecOf(batch));
         }
-        return summary.toAppendInfo(logStartOffset);
+        return summary.of(records, logStartOffset);
     }
 
-    /** The append info of batches that were checked already. */
-    public static LogAppendInfo summarize(MemoryRecords records, long logStartOffset) {
+    /** Batches that were checked already. */
+    public static CheckedRecords summarize(MemoryRecords records, long logStartOffset) {
         Summary summary = new Summary();
         for (MutableRecordBatch batch : records.batches()) {
             summary.add(batch, batch.compressionType());
         }
-        return summary.toAppendInfo(logStartOffset);
+        return summary.of(records, logStartOffset);
     }
 
     private void requireIntact(RecordBatch batch) {
@@ -116,6 +120,11 @@ public final class BatchChecks {
     }
 
     private static final class Summary {
+        /** A fetch of 1 MB has about as many small batches. More are parsed again, as their objects would be larger than their bytes. */
+        private static final int MAX_KEPT_BATCHES = 10_000;
+
+        private final List<MutableRecordBatch> kept = new ArrayList<>(1);
+        private int batchCount;
         private long firstOffset = UNKNOWN_OFFSET;
         private long lastOffset = -1L;
         private long lastOffsetOfFirstBatch = -1L;
@@ -135,9 +144,21 @@ public final class BatchChecks {
             maxTimestamp = Math.max(maxTimestamp, batch.maxTimestamp());
             compression = codec == CompressionType.NONE ? compression : codec;
             validBytes += batch.sizeInBytes();
+            if (++batchCount <= MAX_KEPT_BATCHES) {
+                kept.add(batch);
+            }
         }
 
-        LogAppendInfo toAppendInfo(long logStartOffset) {
+        CheckedRecords of(MemoryRecords records, long logStartOffset) {
+            MemoryRecords whole = trimmed(records, validBytes);
+            return new CheckedRecords(
+                    whole,
+                    batchCount == kept.size() ? kept : whole.batches(),
+                    batchCount,
+                    toAppendInfo(logStartOffset));
+        }
+
+        private LogAppendInfo toAppendInfo(long logStartOffset) {
             OptionalInt epoch = lastLeaderEpoch == RecordBatch.NO_PARTITION_LEADER_EPOCH
                     ? OptionalInt.empty()
                     : OptionalInt.of(lastLeaderEpoch);

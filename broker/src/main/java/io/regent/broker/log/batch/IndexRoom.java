@@ -1,7 +1,6 @@
 package io.regent.broker.log.batch;
 
 import org.apache.kafka.common.record.LegacyRecord;
-import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Records;
 
 /** Upper bounds on what records need of a segment's indexes, for a value of index.interval.bytes. Pure functions. */
@@ -13,13 +12,8 @@ public final class IndexRoom {
 
     private IndexRoom() {}
 
-    /** How many entries an append of these records may add. */
-    public static int entriesFor(MemoryRecords records, int interval) {
-        boolean isOneBatch = records.firstBatchSize() == records.sizeInBytes();
-        return isOneBatch ? 1 : (int) entriesFor(records.sizeInBytes(), interval);
-    }
-
-    private static long entriesFor(long recordBytes, int interval) {
+    /** How many entries an append of several batches may add. */
+    public static long entriesFor(long recordBytes, int interval) {
         return 1 + recordBytes / bytesPerEntry(interval);
     }
 

@@ -89,7 +89,8 @@ public final class FutureLog {
             return 0;
         }
         MemoryRecords records = current.store().onDisk("copying", () -> inMemory(found));
-        return FollowerAppend.append(log, records, this::restartAt).validBytes();
+        return FollowerAppend.append(log, records, Integer.MAX_VALUE, this::restartAt)
+                .validBytes();
     }
 
     private static MemoryRecords inMemory(Records records) throws IOException {

@@ -4,14 +4,12 @@ import io.regent.broker.log.FollowerAppend;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.replica.Partition;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
 import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.MutableRecordBatch;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 
@@ -31,24 +29,11 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch)
      */
     public Replicated replicate(MemoryRecords records, long leaderHighWatermark, long leaderLogStart) {
         return whileFollowing(log -> {
-            LogAppendInfo info = FollowerAppend.append(log, untilNewerEpoch(records), this::restartAt);
+            LogAppendInfo info = FollowerAppend.append(log, records, leaderEpoch, this::restartAt);
             OptionalLong changed = log.maybeUpdateHighWatermark(leaderHighWatermark);
             log.maybeIncrementLogStartOffset(leaderLogStart, LogStartOffsetIncrementReason.LeaderOffsetIncremented);
             return new Replicated(info, changed.isPresent());
         });
-    }
-
-    private MemoryRecords untilNewerEpoch(MemoryRecords records) {
-        int older = 0;
-        for (MutableRecordBatch batch : records.batches()) {
-            if (batch.partitionLeaderEpoch() > leaderEpoch) {
-                ByteBuffer kept = records.buffer();
-                kept.limit(kept.position() + older);
-                return MemoryRecords.readableRecords(kept.slice());
-            }
-            older += batch.sizeInBytes();
-        }
-        return records;
     }
 
     /** Truncates the log so that it ends at {@code offset}. */

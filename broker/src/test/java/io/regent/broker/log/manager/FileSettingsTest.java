@@ -267,6 +267,7 @@ class FileSettingsTest {
             FollowerAppend.append(
                     replica,
                     records,
+                    Integer.MAX_VALUE,
                     offset -> follower.manager.truncateFullyAndStartAt(ORDERS, offset, OptionalLong.empty()));
             records.batches().forEach(batch -> ends.add(batch.nextOffset()));
         }

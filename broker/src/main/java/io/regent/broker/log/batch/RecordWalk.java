@@ -1,0 +1,106 @@
+package io.regent.broker.log.batch;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.storage.internals.log.LogConfig;
+
+/**
+ * One pass over the uncompressed records of a batch of format 2. It reads numbers in place, and makes no object for a record. A record
+ * is its length, attributes, timestamp delta, offset delta, key, value and headers.
+ */
+final class RecordWalk {
+    /** No result of a walk is below {@link RecordBatch#NO_TIMESTAMP} otherwise. */
+    static final long DECLINED = Long.MIN_VALUE;
+
+    /** Four bytes, for lengths below 128 MB. Longer numbers may overflow, and are left to Kafka's validator. */
+    private static final int MAX_INT_BITS = 28;
+
+    private static final int MAX_LONG_BITS = 63;
+
+    private final ByteBuffer bytes;
+    private int position;
+
+    private RecordWalk(ByteBuffer bytes) {
+        this.bytes = bytes;
+        this.position = bytes.position();
+    }
+
+    /**
+     * @param bytes must be exactly {@code count} records, from its position to its limit
+     * @return the largest timestamp, or {@link #DECLINED}
+     * @throws IndexOutOfBoundsException when a length leads out of the bytes
+     * @throws IllegalArgumentException on a number that is too long, or a length that is too low
+     */
+    static long maxTimestamp(ByteBuffer bytes, int count, long baseTimestamp, LogConfig config, long nowMs) {
+        RecordWalk walk = new RecordWalk(bytes);
+        boolean checksTime = config.messageTimestampType == TimestampType.CREATE_TIME;
+        long max = RecordBatch.NO_TIMESTAMP;
+        for (int index = 0; index < count; index++) {
+            int length = walk.readInt();
+            int end = walk.position + length;
+            // The attributes of a record have no meaning.
+            walk.position++;
+            long timestamp = baseTimestamp + walk.readLong();
+            int offsetDelta = walk.readInt();
+            boolean hasKey = walk.skipField();
+            walk.skipField();
+            if (!walk.skipHeaders()
+                    || walk.position != end
+                    || offsetDelta != index
+                    || (config.compact && !hasKey)
+                    || (checksTime && !isWithinLimits(timestamp, config, nowMs))) {
+                return DECLINED;
+            }
+            max = Math.max(max, timestamp);
+        }
+        return walk.position == bytes.limit() ? max : DECLINED;
+    }
+
+    private static boolean isWithinLimits(long timestamp, LogConfig config, long nowMs) {
+        long ageMs = nowMs - timestamp;
+        return timestamp == RecordBatch.NO_TIMESTAMP
+                || (ageMs <= config.messageTimestampBeforeMaxMs && -ageMs <= config.messageTimestampAfterMaxMs);
+    }
+
+    /** @return whether their count is possible and each has a key */
+    private boolean skipHeaders() {
+        int left = readInt();
+        while (left > 0 && skipField()) {
+            skipField();
+            left--;
+        }
+        return left == 0;
+    }
+
+    /** @return false for a null */
+    private boolean skipField() {
+        int length = readInt();
+        if (length < -1) {
+            throw new IllegalArgumentException("A field has a negative length");
+        }
+        position += Math.max(length, 0);
+        return length >= 0;
+    }
+
+    private int readInt() {
+        return (int) readZigZag(MAX_INT_BITS);
+    }
+
+    private long readLong() {
+        return readZigZag(MAX_LONG_BITS);
+    }
+
+    private long readZigZag(int maxBits) {
+        byte next = bytes.get(position++);
+        long value = next & 0x7f;
+        for (int bits = 7; next < 0; bits += 7) {
+            if (bits == maxBits) {
+                throw new IllegalArgumentException("A number is too long");
+            }
+            next = bytes.get(position++);
+            value |= (long) (next & 0x7f) << bits;
+        }
+        return (value >>> 1) ^ -(value & 1);
+    }
+}

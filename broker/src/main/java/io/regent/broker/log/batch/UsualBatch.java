@@ -1,0 +1,94 @@
+package io.regent.broker.log.batch;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.zip.DataFormatException;
+import org.apache.kafka.common.record.DefaultRecordBatch;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.storage.internals.log.LogAppendInfo;
+import org.apache.kafka.storage.internals.log.LogConfig;
+
+/**
+ * A batch as clients usually send it, with valid records: format 2, alone, and in the codec in which it is stored. It is validated in
+ * place, before the log's lock is taken.
+ *
+ * <p>All other records go to Kafka's {@link LogValidator}, which also words the errors. So this class may decline valid records, but
+ * must never accept what that one refuses or stores differently.
+ */
+public final class UsualBatch {
+    private static final int ATTRIBUTES_AT = 21;
+    private static final int COUNT_AT = 57;
+
+    /** The codec, and the flag of a transaction. Not: log append time, control batch, delete horizon. */
+    private static final int USUAL_ATTRIBUTES = 0x07 | 0x10;
+
+    private final DefaultRecordBatch batch;
+    private final TimestampType timestampType;
+    private final long maxTimestamp;
+
+    private UsualBatch(DefaultRecordBatch batch, TimestampType timestampType, long maxTimestamp) {
+        this.batch = batch;
+        this.timestampType = timestampType;
+        this.maxTimestamp = maxTimestamp;
+    }
+
+    /** Changes nothing, and throws nothing. Any thread may call it. @return empty when Kafka's validator has to decide */
+    public static Optional<UsualBatch> validate(CheckedRecords checked, LogConfig config, long nowMs) {
+        if (checked.batchCount() != 1 || !(checked.first() instanceof DefaultRecordBatch batch)) {
+            return Optional.empty();
+        }
+        ByteBuffer bytes = checked.records().buffer();
+        int start = bytes.position();
+        int count = bytes.getInt(start + COUNT_AT);
+        boolean isUsual = (bytes.getShort(start + ATTRIBUTES_AT) & ~USUAL_ATTRIBUTES) == 0
+                && count > 0
+                && batch.lastOffset() - batch.baseOffset() == count - 1L
+                && (!batch.hasProducerId() || batch.baseSequence() >= 0)
+                && (config.compression.isEmpty() || config.compression.get().type() == batch.compressionType());
+        if (!isUsual) {
+            return Optional.empty();
+        }
+        long maxTimestamp =
+                walk(batch, bytes.position(start + DefaultRecordBatch.RECORD_BATCH_OVERHEAD), count, config, nowMs);
+        return maxTimestamp == RecordWalk.DECLINED
+                ? Optional.empty()
+                : Optional.of(new UsualBatch(batch, config.messageTimestampType, maxTimestamp));
+    }
+
+    private static long walk(DefaultRecordBatch batch, ByteBuffer payload, int count, LogConfig config, long nowMs) {
+        try {
+            if (!batch.isCompressed()) {
+                return RecordWalk.maxTimestamp(payload, count, batch.baseTimestamp(), config, nowMs);
+            }
+            return Decompressor.read(
+                            batch.compressionType(),
+                            payload,
+                            plain -> RecordWalk.maxTimestamp(plain, count, batch.baseTimestamp(), config, nowMs))
+                    .orElse(RecordWalk.DECLINED);
+        } catch (IOException | DataFormatException | RuntimeException | Error e) {
+            // Bad bytes, or a codec that cannot be loaded. Kafka's validator meets the same, and its failure is
+            // reported.
+            return RecordWalk.DECLINED;
+        }
+    }
+
+    /**
+     * Writes offsets, leader epoch and timestamps into the batch and into {@code info}. Called under the log's lock, so that log append
+     * times rise with the offsets. The checksum is computed again only if the timestamps change.
+     */
+    public void stamp(long firstOffset, int leaderEpoch, Time time, LogAppendInfo info) {
+        long timestamp = maxTimestamp;
+        if (timestampType == TimestampType.LOG_APPEND_TIME) {
+            timestamp = time.milliseconds();
+            info.setLogAppendTime(timestamp);
+        }
+        batch.setLastOffset(firstOffset + (batch.lastOffset() - batch.baseOffset()));
+        batch.setPartitionLeaderEpoch(leaderEpoch);
+        batch.setMaxTimestamp(timestampType, timestamp);
+        info.setFirstOffset(firstOffset);
+        info.setLastOffset(batch.lastOffset());
+        info.setMaxTimestamp(timestamp);
+    }
+}

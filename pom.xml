@@ -68,6 +68,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jgrapht.version>1.5.3</jgrapht.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <archunit.version>1.5.0</archunit.version>
     <selenium.version>4.53.0</selenium.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -277,6 +278,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jgrapht</groupId>

@@ -24,6 +24,7 @@ class LayersTest {
                         "io.regent.lab.drill",
                         "io.regent.lab.bench.broker",
                         "io.regent.lab.bench",
+                        "io.regent.lab.traffic.workload",
                         "io.regent.lab.traffic",
                         "io.regent.lab.compare",
                         "io.regent.lab.warmup",

@@ -64,4 +64,9 @@ public final class KafkaLauncher implements NodeLauncher {
         return libraries.command(
                 options, "kafka.Kafka", properties.toAbsolutePath().toString());
     }
+
+    /** The command that runs one of Kafka's tools, without its arguments. */
+    public List<String> toolCommand(List<String> options, String mainClass) {
+        return libraries.command(options, mainClass);
+    }
 }

@@ -2,6 +2,7 @@ package io.regent.lab.node;
 
 import io.regent.cli.common.CommandFailure;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,21 +11,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.FileLogInputStream.FileChannelRecordBatch;
 import org.apache.kafka.common.record.FileRecords;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The logs in one log directory of a broker that does not run, Regent's or Apache Kafka's.
+ * The logs in one log directory of a broker that does not write to them, Regent's or Apache Kafka's.
  *
  * <p>Any thread, one at a time for a directory. Errors of the file system are thrown as {@link CommandFailure}.
  */
 public record StoredLogs(Path directory) {
     private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
+
+    /** Larger than any batch that a broker accepts by default. */
+    private static final int CHUNK_BYTES = 4 << 20;
 
     /** A checkpoint begins with its version and the number of its entries. */
     private static final int HEADER_LINES = 2;
@@ -66,6 +73,39 @@ public record StoredLogs(Path directory) {
             }
         } catch (IOException e) {
             throw new CommandFailure("cannot read " + partition + " in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Passes on each complete batch of a topic with its partition. It reads in large chunks: a batch is valid only during the call. */
+    public void scan(String topic, int partitions, ObjIntConsumer<RecordBatch> batches) {
+        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+        try {
+            for (int index = 0; index < partitions; index++) {
+                int partition = index;
+                for (Path segment : segments(directory.resolve(topic + "-" + partition))) {
+                    scan(segment, chunk, batch -> batches.accept(batch, partition));
+                }
+            }
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read " + topic + " in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void scan(Path segment, ByteBuffer chunk, Consumer<RecordBatch> batches) throws IOException {
+        try (FileChannel file = FileChannel.open(segment)) {
+            long position = 0;
+            long start;
+            do {
+                start = position;
+                Utils.readFully(file, chunk.clear(), start);
+                for (RecordBatch batch :
+                        MemoryRecords.readableRecords(chunk.flip()).batches()) {
+                    batches.accept(batch);
+                    position += batch.sizeInBytes();
+                }
+            } while (position > start);
+        } catch (CorruptRecordException e) {
+            // The zeros of a preallocated segment follow its last batch.
         }
     }
 

@@ -12,20 +12,28 @@ import io.regent.lab.drill.system.DrilledSystem.OnZooKeeper;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
+import io.regent.lab.report.Invocation;
 import io.regent.lab.report.Report;
+import io.regent.lab.report.ReportFiles;
 import io.regent.lab.report.TextRenderer;
+import io.regent.lab.traffic.workload.Workload;
+import io.regent.lab.traffic.workload.WorkloadComparison;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -37,7 +45,8 @@ import picocli.CommandLine.Spec;
             "Measure how fast brokers serve producers, consumers, transactions and offset commits.",
             "Each system runs its own cluster, with the JVM flags of its start script. The systems take"
                     + " turns, so that changes in the machine's speed affect all of them equally. Records have 1,000 bytes, and are written with"
-                    + " acks=all to six partitions that have a replica on each broker."
+                    + " acks=all to six partitions that have a replica on each broker.",
+            "Kafka's Java clients need more processor time than the brokers. To see what requests cost the brokers, use --workload."
         })
 public final class TrafficCommand implements Callable<Integer> {
     private static final int MAX_ROUNDS = 1_000;
@@ -49,22 +58,50 @@ public final class TrafficCommand implements Callable<Integer> {
     private static final Map<String, String> SETTINGS =
             Map.of("log.segment.delete.delay.ms", "100", "log.initial.task.delay.ms", "0");
 
+    private static final int MAX_WARM_UP_SECONDS = 3_600;
+
+    /** The values of {@code --only}. */
+    enum Measured {
+        regent,
+        kafka,
+        floor
+    }
+
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Measured rounds (default: 5).")
     private int rounds;
 
     @Option(
             names = "--warm-up",
             paramLabel = "N",
-            defaultValue = "3",
-            description = "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3).")
-    private int warmUpRounds;
+            description =
+                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload: the most seconds that three brokers get for that (default: 90); one broker gets 40%% of it.")
+    private Optional<Integer> warmUp = Optional.empty();
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            defaultValue = "2",
-            description = "How long each figure is measured in a round (default: 2).")
-    private int seconds;
+            description =
+                    "How long each figure is measured in a round (default: 2; with one workload 10, with several 3).")
+    private Optional<Integer> seconds = Optional.empty();
+
+    @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Measure throughput, processor time and p99 with a load that is too cheap to be the limit: all, or any of "
+                            + Workload.NAMES + ".")
+    private List<String> workloads = new ArrayList<>();
+
+    @Option(
+            names = "--only",
+            paramLabel = "SYSTEM",
+            split = ",",
+            description = "With --workload: measure only these of ${COMPLETION-CANDIDATES}.")
+    private Set<Measured> only = EnumSet.allOf(Measured.class);
+
+    @Mixin
+    private ReportFiles files = new ReportFiles();
 
     @Option(
             names = "--brokers",
@@ -96,9 +133,51 @@ public final class TrafficCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        seconds.ifPresent(given -> requireWithin("--seconds", given, 1, MAX_SECONDS));
+        if (spec.commandLine().getParseResult().hasMatchedOption("--workload")) {
+            refuse("cannot be used with --workload", "--rounds", "--brokers", "--scraped");
+            compareWorkloads();
+        } else {
+            refuse("needs --workload", "--only", "--json", "--html");
+            compareWithJavaClients();
+        }
+        return 0;
+    }
+
+    private void refuse(String reason, String... options) {
+        for (String option : options) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new CommandFailure(option + " " + reason);
+            }
+        }
+    }
+
+    private void compareWorkloads() {
+        warmUp.ifPresent(given -> requireWithin("--warm-up", given, 0, MAX_WARM_UP_SECONDS));
+        Set<Workload> chosen = Workload.named(workloads);
+        files.check();
+        Invocation invocation =
+                Invocation.of(spec.root().commandLine().getParseResult().originalArgs());
+        PrintWriter out = spec.commandLine().getOut();
+        List<DrilledSystem> systems = systems(out);
+        Optional<String> kafka =
+                only.contains(Measured.kafka) ? Optional.of(systems.getLast().name()) : Optional.empty();
+        var plan = new WorkloadComparison.Plan(
+                chosen,
+                systems,
+                kafka,
+                only.contains(Measured.floor),
+                () -> kafka(out),
+                secure,
+                SETTINGS,
+                Duration.ofSeconds(warmUp.orElse(90)),
+                Duration.ofSeconds(seconds.orElse(chosen.size() == 1 ? 10 : 3)));
+        new WorkloadComparison(plan, out).run(files, invocation);
+    }
+
+    private void compareWithJavaClients() throws InterruptedException {
         requireWithin("--rounds", rounds, 1, MAX_ROUNDS);
-        requireWithin("--warm-up", warmUpRounds, 0, MAX_ROUNDS);
-        requireWithin("--seconds", seconds, 1, MAX_SECONDS);
+        warmUp.ifPresent(given -> requireWithin("--warm-up", given, 0, MAX_ROUNDS));
         requireWithin("--brokers", brokers, 1, MAX_BROKERS);
         if (scraped && brokers > 1) {
             throw new CommandFailure("--scraped measures a single broker and cannot be used with --brokers");
@@ -124,22 +203,30 @@ public final class TrafficCommand implements Callable<Integer> {
         } finally {
             clusters.values().forEach(OwnCluster::close);
         }
-        return 0;
+        out.println(
+                "These clients need more processor time than the brokers. For the brokers' own cost, use --workload all.");
     }
 
     private List<DrilledSystem> systems(PrintWriter out) {
         List<DrilledSystem> systems = new ArrayList<>();
-        systems.add(new OnZooKeeper("Regent", new RegentLauncher(BrokerJvm.regentsOwn())));
+        if (only.contains(Measured.regent)) {
+            systems.add(new OnZooKeeper("Regent", new RegentLauncher(BrokerJvm.regentsOwn())));
+        }
         regentHomes.stream().map(OtherRegent::in).forEach(other -> systems.add(new OnZooKeeper(other.name(), other)));
-        KafkaLauncher kafka =
-                new KafkaLauncher(kafkaHome == null ? KafkaJars.fetched(out) : kafkaHome, BrokerJvm.KAFKAS_OWN);
-        systems.add(new OnZooKeeper("Kafka " + kafka.version(), kafka));
+        if (only.contains(Measured.kafka)) {
+            KafkaLauncher kafka = kafka(out);
+            systems.add(new OnZooKeeper("Kafka " + kafka.version(), kafka));
+        }
         return systems;
+    }
+
+    private KafkaLauncher kafka(PrintWriter out) {
+        return new KafkaLauncher(kafkaHome == null ? KafkaJars.fetched(out) : kafkaHome, BrokerJvm.KAFKAS_OWN);
     }
 
     private Report measure(Map<String, OwnCluster> clusters, PrintWriter out) throws InterruptedException {
         SequencedMap<String, List<Map<TrafficFigure, Long>>> measured = new LinkedHashMap<>();
-        for (int round = 1 - warmUpRounds; round <= rounds; round++) {
+        for (int round = 1 - warmUp.orElse(3); round <= rounds; round++) {
             out.println(round < 1 ? "Warming up" : "Round " + round + " of " + rounds);
             for (var system : clusters.entrySet()) {
                 Map<TrafficFigure, Long> figures = measureOnce(system.getKey(), system.getValue());
@@ -154,7 +241,7 @@ public final class TrafficCommand implements Callable<Integer> {
 
     private Map<TrafficFigure, Long> measureOnce(String name, OwnCluster cluster) throws InterruptedException {
         try (TrafficRound round =
-                new TrafficRound(cluster.clients(), cluster::brokersCpuMs, Duration.ofSeconds(seconds))) {
+                new TrafficRound(cluster.clients(), cluster::brokersCpuMs, Duration.ofSeconds(seconds.orElse(2)))) {
             return round.measure(brokers);
         } catch (ExecutionException | KafkaException e) {
             throw new CommandFailure("a client of " + name + " failed: " + e.getMessage(), e);

@@ -17,6 +17,7 @@ import io.regent.cli.node.Signal;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.ProcessMemory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -194,6 +195,18 @@ public final class OwnCluster implements ClusterUnderTest {
                 .mapToLong(cluster::pidOf)
                 .map(ProcessTable::cpuMs)
                 .sum();
+    }
+
+    /** The brokers' process ids, by broker id. */
+    public List<Long> brokerPids() {
+        return cluster.brokers().stream().map(cluster::pidOf).toList();
+    }
+
+    /** The first log directory of each broker, by broker id. */
+    public List<Path> logDirs() {
+        return cluster.brokers().stream()
+                .map(broker -> cluster.files().logDir(broker, 1))
+                .toList();
     }
 
     private long residentKb(List<NodeName> running) {

@@ -1,0 +1,86 @@
+package io.regent.lab.traffic.workload;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.lab.drill.system.OwnCluster;
+import io.regent.lab.node.KafkaClients;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
+
+/** A topic with a replica on each broker. Partition p is led by the broker with the index p % brokers. One thread. */
+record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
+    /** Creates it, and waits until all leaders serve. */
+    static LoadTopic create(OwnCluster cluster, int partitions) {
+        int brokers = cluster.brokerPids().size();
+        String name = "load-" + Long.toHexString(System.nanoTime());
+        Map<Integer, List<Integer>> replicas = new HashMap<>();
+        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            replicas.put(
+                    partition,
+                    IntStream.range(partition, partition + brokers)
+                            .mapToObj(index -> index % brokers + 1)
+                            .toList());
+            ends.put(new TopicPartition(name, partition), OffsetSpec.latest());
+        }
+        // A follower that left the ISR would make writes cheaper.
+        NewTopic topic = new NewTopic(name, replicas).configs(Map.of("min.insync.replicas", Integer.toString(brokers)));
+        try (Admin admin = cluster.clients().admin(Map.of("retry.backoff.ms", 20, "retry.backoff.max.ms", 200))) {
+            Uuid id = KafkaClients.await(admin.createTopics(List.of(topic)).topicId(name), "create a topic");
+            KafkaClients.await(admin.listOffsets(ends).all(), "reach the leaders of a new topic");
+            return new LoadTopic(cluster, name, id, partitions);
+        }
+    }
+
+    InetSocketAddress leaderOf(int partition) {
+        List<String> brokers = List.of(cluster.bootstrap().split(",", -1));
+        String address = brokers.get(partition % brokers.size());
+        return new InetSocketAddress(Utils.getHost(address), Utils.getPort(address));
+    }
+
+    /**
+     * Reads the files of every broker. They hold all that was acknowledged, because each replica is needed for an acknowledgement.
+     *
+     * @param fault describes what is wrong with the batches of one broker
+     * @throws CommandFailure with the first fault
+     */
+    void check(Function<Ledger, Optional<String>> fault) {
+        List<Path> logDirs = cluster.logDirs();
+        for (int broker = 1; broker <= logDirs.size(); broker++) {
+            Optional<String> found = fault.apply(Ledger.storedIn(logDirs.get(broker - 1), name, partitions));
+            if (found.isPresent()) {
+                throw new CommandFailure("on broker " + broker + ", " + found.get());
+            }
+        }
+    }
+
+    /** The directories of its replicas, also those that are being deleted. */
+    private long directories() {
+        return cluster.logDirs().stream()
+                .flatMap(logDir -> Stream.ofNullable(logDir.toFile().list()).flatMap(Stream::of))
+                .filter(directory -> directory.startsWith(name))
+                .count();
+    }
+
+    /** Waits until the files are gone, so that the next measurement does not pay for this. */
+    void delete() {
+        try (Admin admin = cluster.clients().admin(Map.of())) {
+            KafkaClients.await(admin.deleteTopics(List.of(name)).all(), "delete a topic");
+        }
+        Waiting.untilNo(
+                Waiting.FOR_TOPICS,
+                () -> directories() == 0 ? Optional.empty() : Optional.of("the files of a deleted topic remain"));
+    }
+}

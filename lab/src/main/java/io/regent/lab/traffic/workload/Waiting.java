@@ -1,0 +1,36 @@
+package io.regent.lab.traffic.workload;
+
+import io.regent.cli.common.CommandFailure;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Waits for what brokers do in the background. Any thread. */
+final class Waiting {
+    /** Kafka may need a minute to create or delete thousands of replicas on a busy machine. */
+    static final Duration FOR_TOPICS = Duration.ofMinutes(2);
+
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    private Waiting() {}
+
+    /** @throws CommandFailure with the obstacle, if there is still one after the timeout */
+    static void untilNo(Duration timeout, Supplier<Optional<String>> obstacle) {
+        long startNanos = System.nanoTime();
+        for (Optional<String> found = obstacle.get(); found.isPresent(); found = obstacle.get()) {
+            if (System.nanoTime() - startNanos >= timeout.toNanos()) {
+                throw new CommandFailure(found.get());
+            }
+            pause(POLL);
+        }
+    }
+
+    static void pause(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.regent.lab.traffic.workload;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Terminal;
+import io.regent.lab.report.Numbers;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.CompressionType;
+
+/** What the brokers are measured with. Workloads that share a cluster run in this order. */
+public enum Workload {
+    SMALL_1(Kind.PRODUCE, Writes.SMALL, Setup.ONE, 5_000, 2.5),
+    LARGE_1(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.ONE, 600, 1.7),
+    LZ4_1(Kind.PRODUCE, Writes.large(CompressionType.LZ4), Setup.ONE, 600, 1.7),
+    ZSTD_1(Kind.PRODUCE, Writes.large(CompressionType.ZSTD), Setup.ONE, 600, 1.7),
+    CATCH_UP(Kind.CATCH_UP, Writes.BACKLOG, Setup.ONE, 200, 1.3),
+    TAIL(Kind.TAIL, Writes.SCATTERED, Setup.ONE, 200, 3),
+    SMALL_3(Kind.PRODUCE, Writes.SMALL, Setup.THREE, 1_500, 3),
+    SINGLE_3(Kind.PRODUCE, Writes.single(1), Setup.THREE, 400, 2.5),
+    LARGE_3(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.THREE, 300, 1.5),
+    SPARSE_3(Kind.PRODUCE, Writes.single(1_000), Setup.THREE, 100, 10),
+    WIDE_3(Kind.PRODUCE, Writes.WIDE, Setup.THREE, 40, 3),
+    PRODUCER_PERFORMANCE(Kind.PRODUCER_TOOL, Writes.KILOBYTES, Setup.THREE, 0, 1),
+    CONSUMER_PERFORMANCE(Kind.CONSUMER_TOOL, Writes.KILOBYTES, Setup.THREE, 0, 1),
+    TLS_SMALL(Kind.PRODUCE, Writes.SMALL, Setup.SECURED, 3_000, 1.5),
+    TLS_LARGE(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.SECURED, 400, 1.5),
+    TLS_CATCH_UP(Kind.CATCH_UP, Writes.BACKLOG, Setup.SECURED, 100, 1.5),
+    TLS_TAIL(Kind.TAIL, Writes.SCATTERED, Setup.SECURED, 200, 1.5),
+    IDLE(Kind.IDLE, Writes.single(2_000), Setup.THREE, 0, 2);
+
+    /** The names, for the help, where only a constant can stand. */
+    public static final String NAMES =
+            "small-1, large-1, lz4-1, zstd-1, catch-up, tail, small-3, single-3, large-3, sparse-3, wide-3,"
+                    + " producer-performance, consumer-performance, tls-small, tls-large, tls-catch-up, tls-tail, idle";
+
+    private static final String ALL = "all";
+
+    enum Kind {
+        PRODUCE("request"),
+        CATCH_UP("Fetch of 1 MB"),
+        TAIL("delivered record"),
+        PRODUCER_TOOL("record"),
+        CONSUMER_TOOL("record"),
+        IDLE("");
+
+        /** What is counted. */
+        final String unit;
+
+        Kind(String unit) {
+            this.unit = unit;
+        }
+
+        boolean isTool() {
+            return this == PRODUCER_TOOL || this == CONSUMER_TOOL;
+        }
+    }
+
+    /** A cluster. Each partition has a replica on each broker. */
+    record Setup(int brokers, boolean secure) {
+        static final Setup ONE = new Setup(1, false);
+        static final Setup THREE = new Setup(3, false);
+        static final Setup SECURED = new Setup(1, true);
+    }
+
+    final Kind kind;
+
+    @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
+    final Writes writes;
+
+    @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
+    final Setup setup;
+
+    /** Requests a second at which the latency is measured: about a third of what Kafka sustains on two cores. 0 if it has no pace. */
+    final int pace;
+
+    /** By which factor Regent should be cheaper than Kafka; for Kafka's tools, faster; for an idle cluster, smaller. */
+    final double goal;
+
+    Workload(Kind kind, Writes writes, Setup setup, int pace, double goal) {
+        this.kind = kind;
+        this.writes = writes;
+        this.setup = setup;
+        this.pace = pace;
+        this.goal = goal;
+    }
+
+    /** @throws CommandFailure if a name is unknown */
+    public static Set<Workload> named(List<String> names) {
+        Set<Workload> chosen = EnumSet.noneOf(Workload.class);
+        for (String name : names) {
+            if (matching(name).isEmpty()) {
+                throw new CommandFailure("there is no workload '" + Terminal.printable(name) + "'; choose " + ALL
+                        + ", or from " + NAMES);
+            }
+            chosen.addAll(matching(name));
+        }
+        return chosen;
+    }
+
+    private static List<Workload> matching(String name) {
+        return Stream.of(values())
+                .filter(each -> name.equals(ALL) || name.equals(each.label()))
+                .toList();
+    }
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** The floor knows one log, and neither compression nor TLS. */
+    boolean hasFloor() {
+        return kind == Kind.PRODUCE
+                && !setup.secure()
+                && writes.batches() == 1
+                && writes.codec() == CompressionType.NONE;
+    }
+
+    String description() {
+        String partitions = Numbers.count(writes.partitions(), "partition");
+        String what = switch (kind) {
+            case PRODUCE -> writes.description();
+            case CATCH_UP -> "one consumer reads old batches of 64 KB";
+            case TAIL ->
+                BrokerLoad.CONSUMERS + " consumers follow " + BrokerLoad.FOLLOWED + " of " + partitions
+                        + " each, while " + pace + " records a second are written";
+            case PRODUCER_TOOL -> "Kafka's ProducerPerformance, records of 1,000 B";
+            case CONSUMER_TOOL -> "Kafka's ConsumerPerformance, records of 1,000 B";
+            case IDLE -> partitions + " without clients";
+        };
+        return what + "; " + Numbers.count(setup.brokers(), "replica") + (setup.secure() ? "; TLS" : "");
+    }
+}

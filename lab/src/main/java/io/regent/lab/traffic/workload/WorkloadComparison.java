@@ -1,0 +1,197 @@
+package io.regent.lab.traffic.workload;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.lab.drill.system.ClusterShape;
+import io.regent.lab.drill.system.DrilledSystem;
+import io.regent.lab.drill.system.OwnCluster;
+import io.regent.lab.node.KafkaLauncher;
+import io.regent.lab.report.Block;
+import io.regent.lab.report.Invocation;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.ReportFiles;
+import io.regent.lab.report.TextRenderer;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+
+/**
+ * Runs workloads on one system after the other, and prints the results as they come. Workloads with the same setup share a cluster, and
+ * so its warm-up. A failure ends the workloads of that cluster only. One thread.
+ */
+public final class WorkloadComparison {
+    /** One broker has the cores to itself, and less code to compile. */
+    private static final double WARM_UP_SHARE_OF_ONE_BROKER = 0.4;
+
+    /** The share of a cluster's warm-up that its first workload leaves for the others. */
+    private static final double WARM_UP_SHARE_OF_OTHERS = 0.4;
+
+    private static final Duration FLOOR_WARM_UP = Duration.ofSeconds(2);
+
+    /** An idle broker's work is periodic and little, so it is watched for this many times as long as a load. */
+    private static final int IDLE_FACTOR = 6;
+
+    /** The share of the warm-up for which an idle cluster is left alone before it is measured. */
+    private static final double IDLE_SETTLING_SHARE = 0.2;
+
+    /**
+     * @param systems Regents, and last Kafka if it is measured
+     * @param kafka the name of that system
+     * @param tools finds Kafka's jars; called only for a workload that needs them
+     * @param secure whether all clusters are secured
+     * @param settings of each broker
+     * @param warmUp the longest that a cluster of three brokers is warmed up, for all its workloads together
+     * @param time for how long each figure is measured
+     */
+    public record Plan(
+            Set<Workload> workloads,
+            List<DrilledSystem> systems,
+            Optional<String> kafka,
+            boolean floor,
+            Supplier<KafkaLauncher> tools,
+            boolean secure,
+            Map<String, String> settings,
+            Duration warmUp,
+            Duration time) {}
+
+    private final Plan plan;
+    private final PrintWriter out;
+    private final WorkloadReport report;
+
+    public WorkloadComparison(Plan plan, PrintWriter out) {
+        this.plan = plan;
+        this.out = out;
+        List<String> columns =
+                new ArrayList<>(plan.systems.stream().map(DrilledSystem::name).toList());
+        if (plan.workloads.stream().anyMatch(this::hasFloor)) {
+            columns.add(WorkloadReport.FLOOR);
+        }
+        if (columns.isEmpty()) {
+            throw new CommandFailure(
+                    "the floor exists only for uncompressed writes to one partition a request, without TLS");
+        }
+        this.report = new WorkloadReport(columns, plan.kafka);
+    }
+
+    /** @throws CommandFailure after the files are written, if a system failed or lost records */
+    public void run(ReportFiles files, Invocation invocation) {
+        Map<Workload.Setup, List<Workload>> shared = plan.workloads.stream()
+                .filter(workload -> workload != Workload.IDLE)
+                .collect(Collectors.groupingBy(workload -> workload.setup, LinkedHashMap::new, Collectors.toList()));
+        shared.forEach((setup, workloads) -> {
+            plan.systems.forEach(system -> attempt(system.name(), () -> measure(system, setup, workloads)));
+            workloads.stream()
+                    .filter(this::hasFloor)
+                    .forEach(workload -> attempt(WorkloadReport.FLOOR, () -> measureFloor(workload)));
+            print(workloads);
+            files.write(report.whole(invocation), invocation);
+        });
+        if (plan.workloads.contains(Workload.IDLE)) {
+            attempt(Workload.IDLE.label(), this::measureIdle);
+            print(List.of(Workload.IDLE));
+            files.write(report.whole(invocation), invocation);
+        }
+        if (!report.failures().isEmpty()) {
+            throw new CommandFailure(String.join("; ", report.failures()));
+        }
+        out.println((plan.secure ? "All clusters were secured. " : "")
+                + "Everything that was acknowledged is stored on every replica.");
+    }
+
+    private boolean hasFloor(Workload workload) {
+        return plan.floor && !plan.secure && workload.hasFloor();
+    }
+
+    private void attempt(String name, Runnable measurement) {
+        try {
+            measurement.run();
+        } catch (CommandFailure | KafkaException e) {
+            report.addFailure(name + ": " + e.getMessage());
+            out.println("Failed: " + report.failures().getLast());
+        }
+    }
+
+    private OwnCluster start(DrilledSystem system, Workload.Setup setup) {
+        OwnCluster cluster = system.start(
+                new ClusterShape(
+                        setup.brokers(), 1, 1, false, false, setup.secure() || plan.secure, plan.settings, false),
+                out::println);
+        out.println("The brokers of " + system.name() + " have the pids "
+                + cluster.brokerPids().stream().map(String::valueOf).collect(Collectors.joining(" ")));
+        return cluster;
+    }
+
+    private void measure(DrilledSystem system, Workload.Setup setup, List<Workload> workloads) {
+        try (OwnCluster cluster = start(system, setup)) {
+            Duration left = share(plan.warmUp, setup.brokers() == 1 ? WARM_UP_SHARE_OF_ONE_BROKER : 1);
+            for (int i = 0; i < workloads.size(); i++) {
+                Workload workload = workloads.get(i);
+                int remaining = workloads.size() - i;
+                Duration limit = share(left, i == 0 && remaining > 1 ? 1 - WARM_UP_SHARE_OF_OTHERS : 1.0 / remaining);
+                Supplier<Load> loads = () -> workload.kind.isTool()
+                        ? new ToolLoad(cluster, workload, plan.tools.get())
+                        : BrokerLoad.open(cluster, workload);
+                try (Trial trial = new Trial(workload, new Servers(cluster.brokerPids()), loads)) {
+                    left = left.minus(trial.warmUp(limit, i == 0));
+                    measure(trial, workload, system.name());
+                    if (remaining > 1) {
+                        trial.delete();
+                    }
+                } catch (CommandFailure e) {
+                    throw new CommandFailure(workload.label() + ": " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    private void measure(Trial trial, Workload workload, String system) {
+        out.println(workload.label() + ", " + system + ": measuring");
+        Map<Figure, Double> figures = trial.measure(plan.time);
+        report.add(workload, system, figures);
+        out.println(WorkloadReport.line(workload, system, figures));
+    }
+
+    private void measureFloor(Workload workload) {
+        try (Floor floor = new Floor(workload.setup.brokers());
+                Trial trial = new Trial(workload, floor.servers(), () -> floor.open(workload.writes))) {
+            trial.warmUp(Collections.min(List.of(plan.warmUp, FLOOR_WARM_UP)), false);
+            measure(trial, workload, WorkloadReport.FLOOR);
+        }
+    }
+
+    /** In clusters of its own, since a broker keeps the memory that a load has made it use. */
+    private void measureIdle() {
+        List<OwnCluster> clusters = new ArrayList<>();
+        try {
+            IdleTrial trial = new IdleTrial();
+            // Kafka starts first and so settles for longer, which is to its advantage.
+            for (DrilledSystem system : plan.systems.reversed()) {
+                clusters.add(start(system, Workload.IDLE.setup));
+                trial.add(system.name(), clusters.getLast());
+            }
+            trial.measure(share(plan.warmUp, IDLE_SETTLING_SHARE), plan.time.multipliedBy(IDLE_FACTOR), out::println)
+                    .forEach((system, figures) -> report.add(Workload.IDLE, system, figures));
+        } finally {
+            clusters.forEach(OwnCluster::close);
+        }
+    }
+
+    private static Duration share(Duration time, double share) {
+        return Duration.ofMillis(Math.round(time.toMillis() * share));
+    }
+
+    private void print(List<Workload> workloads) {
+        out.println();
+        TextRenderer.lines(Report.ofText(report.tables(workloads).toArray(Block[]::new)))
+                .forEach(out::println);
+        out.println();
+    }
+}

@@ -1,0 +1,197 @@
+package io.regent.lab.traffic.workload;
+
+import io.regent.lab.report.Block;
+import io.regent.lab.report.Cell;
+import io.regent.lab.report.Fields;
+import io.regent.lab.report.Invocation;
+import io.regent.lab.report.Numbers;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.Table;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Collects the figures of all systems, and builds tables of them. One thread. */
+final class WorkloadReport {
+    static final String REGENT = "Regent";
+    static final String FLOOR = "floor";
+
+    private static final double YOUNG_GOAL = 2;
+    private static final double LATENCY_GOAL = 2;
+    private static final double IDLE_GOAL_MS = 1_000;
+
+    private final List<String> systems;
+    private final Optional<String> kafka;
+    private final Map<Workload, Map<String, Map<Figure, Double>>> results = new EnumMap<>(Workload.class);
+    private final List<String> failures = new ArrayList<>();
+
+    /**
+     * @param systems the columns
+     * @param kafka the one that Regent is compared with
+     */
+    WorkloadReport(List<String> systems, Optional<String> kafka) {
+        this.systems = systems;
+        this.kafka = kafka;
+    }
+
+    void add(Workload workload, String system, Map<Figure, Double> figures) {
+        results.computeIfAbsent(workload, absent -> new LinkedHashMap<>()).put(system, figures);
+    }
+
+    void addFailure(String failure) {
+        failures.add(failure);
+    }
+
+    List<String> failures() {
+        return List.copyOf(failures);
+    }
+
+    /** The main figures of one system in a line. */
+    static String line(Workload workload, String system, Map<Figure, Double> figures) {
+        return workload.label() + ", " + system + ": " + text(figures.get(Figure.THROUGHPUT)) + " a second, "
+                + text(figures.get(Figure.CPU)) + " µs for a " + workload.kind.unit
+                + (figures.containsKey(Figure.P99) ? ", p99 in µs: " + text(figures.get(Figure.P99)) : "");
+    }
+
+    /** The tables of those of these workloads that have figures. */
+    List<Block> tables(Collection<Workload> workloads) {
+        return workloads.stream()
+                .filter(results::containsKey)
+                .map(workload -> Block.section(
+                        workload.label(), workload.label() + ": " + workload.description(), table(workload)))
+                .toList();
+    }
+
+    Report whole(Invocation invocation) {
+        List<Block> blocks = new ArrayList<>();
+        blocks.add(new Block.Headline(List.of("What requests cost the brokers"), List.of(), failures()));
+        blocks.addAll(tables(results.keySet()));
+        Fields data = Fields.NONE
+                .withRows(invocation, Invocation.ROWS)
+                .with("workloads", results.keySet().stream().map(this::fields).toList())
+                .with("failures", failures());
+        return new Report("Workloads", blocks, data);
+    }
+
+    private Table table(Workload workload) {
+        List<String> headings = new ArrayList<>(List.of(""));
+        headings.addAll(systems);
+        if (compares()) {
+            headings.addAll(List.of("Ratio", "Goal"));
+        }
+        List<List<Cell>> rows = new ArrayList<>();
+        for (Figure figure : figuresOf(workload)) {
+            List<Cell> row = new ArrayList<>(List.of(Cell.text(figure.label(workload))));
+            systems.forEach(system -> row.add(value(workload, system, figure)
+                    .map(value -> Cell.text(text(value)))
+                    .orElse(Cell.NONE)));
+            if (compares()) {
+                row.add(Cell.text(ratio(workload, figure)
+                        .map(ratio -> String.format(Locale.ROOT, "%.2f", ratio))
+                        .orElse("")));
+                row.add(verdict(workload, figure));
+            }
+            rows.add(row);
+        }
+        return new Table(headings, rows);
+    }
+
+    private boolean compares() {
+        return kafka.isPresent() && systems.contains(REGENT);
+    }
+
+    private List<Figure> figuresOf(Workload workload) {
+        return results.get(workload).values().stream()
+                .flatMap(figures -> figures.keySet().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private Optional<Double> value(Workload workload, String system, Figure figure) {
+        return Optional.ofNullable(
+                results.get(workload).getOrDefault(system, Map.of()).get(figure));
+    }
+
+    /** By which factor Regent is better than Kafka. */
+    private Optional<Double> ratio(Workload workload, Figure figure) {
+        double own = value(workload, REGENT, figure).orElse(Double.NaN);
+        double other = kafka.flatMap(name -> value(workload, name, figure)).orElse(Double.NaN);
+        double ratio = switch (figure) {
+            case THROUGHPUT, YOUNG_THROUGHPUT -> own / other;
+            case CPU, P99, YOUNG_CPU, YOUNG_P99, IDLE_CPU, RESIDENT -> other / own;
+            case LOAD_CPU, WARM_UP, COMPILERS, STORED -> Double.NaN;
+        };
+        return Double.isFinite(own) && Double.isFinite(ratio) ? Optional.of(ratio) : Optional.empty();
+    }
+
+    private static Optional<Double> goal(Workload workload, Figure figure) {
+        if (workload.kind.isTool()) {
+            return Optional.of(workload.goal)
+                    .filter(goal -> figure == Figure.THROUGHPUT || figure == Figure.CPU || figure == Figure.P99);
+        }
+        return switch (figure) {
+            case CPU, RESIDENT -> Optional.of(workload.goal);
+            case P99 -> Optional.of(LATENCY_GOAL);
+            case YOUNG_CPU -> Optional.of(YOUNG_GOAL);
+            default -> Optional.empty();
+        };
+    }
+
+    private Cell verdict(Workload workload, Figure figure) {
+        if (figure == Figure.IDLE_CPU) {
+            return value(workload, REGENT, figure)
+                    .map(ms -> verdict("under " + text(IDLE_GOAL_MS), ms < IDLE_GOAL_MS))
+                    .orElse(Cell.NONE);
+        }
+        return goal(workload, figure)
+                .map(goal -> ratio(workload, figure)
+                        .map(ratio -> verdict(goal.toString(), ratio >= goal))
+                        .orElse(Cell.text(goal.toString())))
+                .orElse(Cell.text(""));
+    }
+
+    private static Cell verdict(String goal, boolean met) {
+        return Cell.checked(met, goal + (met ? ", met" : ", missed"));
+    }
+
+    private static String text(double value) {
+        if (value == Figure.NOT_SUSTAINED) {
+            return "not sustained";
+        }
+        return value < 100 ? String.format(Locale.ROOT, "%.1f", value) : Numbers.rounded(value);
+    }
+
+    private Fields fields(Workload workload) {
+        List<Fields> measured = results.get(workload).keySet().stream()
+                .map(system -> withFigures(
+                        Fields.of("name", system),
+                        figure -> value(workload, system, figure).filter(Double::isFinite)))
+                .toList();
+        return Fields.of("name", workload.label())
+                .with("description", workload.description())
+                .with("pace", workload.pace)
+                .with("systems", measured)
+                .with("ratios", withFigures(Fields.NONE, figure -> ratio(workload, figure)))
+                .with(
+                        "goals",
+                        withFigures(
+                                Fields.NONE,
+                                figure -> goal(workload, figure)
+                                        .filter(goal -> figuresOf(workload).contains(figure))));
+    }
+
+    private static Fields withFigures(Fields fields, Function<Figure, Optional<Double>> value) {
+        Fields all = fields;
+        for (Figure figure : Figure.values()) {
+            all = all.with(figure.key, value.apply(figure));
+        }
+        return all;
+    }
+}

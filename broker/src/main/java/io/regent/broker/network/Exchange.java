@@ -165,6 +165,10 @@ final class Exchange implements Request.Responder {
 
     /** 0 when the quotas cannot be checked, so that the response is sent anyway. */
     private int throttleMs() {
+        if (!limits().hasClientQuotas()) {
+            throttledMs = request.remainingThrottleMs();
+            return throttledMs;
+        }
         long handledNanos = handledNanos();
         try {
             throttledMs = Math.max(

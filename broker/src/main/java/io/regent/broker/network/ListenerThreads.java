@@ -43,7 +43,7 @@ final class ListenerThreads {
         String name = listener.name().value();
         this.transport = transport;
         this.threads = watched(idle.watching(new ServingLoop.Threads("network-" + name)));
-        this.standIns = new DefaultThreadFactory("stand-in-" + name, true);
+        this.standIns = watched(new DefaultThreadFactory("stand-in-" + name, true));
         this.acceptor = new MultiThreadIoEventLoopGroup(
                         1,
                         watched(new DefaultThreadFactory("acceptor-" + name, true)),
@@ -80,7 +80,7 @@ final class ListenerThreads {
         }
         while (loops.size() > size) {
             ServingLoop surplus = loops.removeLast();
-            surplus.execute(() -> essential.release(surplus.thread()));
+            surplus.execute(() -> surplus.threads().forEach(essential::release));
             connections
                     .close(connection -> connection.eventLoop().equals(surplus))
                     .addListener(closed -> shutDown(surplus));

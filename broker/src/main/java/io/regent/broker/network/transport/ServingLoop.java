@@ -7,6 +7,7 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import io.regent.broker.threads.Blocking;
 import io.regent.controller.threads.EssentialThreads;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
@@ -105,9 +106,9 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         return thread == owner;
     }
 
-    /** The loop's own thread. On the loop only. */
-    public Thread thread() {
-        return thread;
+    /** The loop's own thread and its stand-in. On the loop only. */
+    public List<Thread> threads() {
+        return List.of(thread, standIn);
     }
 
     /** Whether a job would probably run here. On the loop only. */

@@ -52,6 +52,7 @@ public final class PartitionLog {
     private volatile PartitionMetadataFile metadataFile;
 
     private volatile Optional<Uuid> topicId;
+    private volatile Runnable trimListener = () -> {};
 
     PartitionLog(
             SegmentStore store,
@@ -265,6 +266,11 @@ public final class PartitionLog {
         watermarks.listen(listener);
     }
 
+    /** Sets the one listener that is called after the log start has moved or the log was truncated. It must not block. */
+    public void setTrimListener(Runnable listener) {
+        trimListener = listener;
+    }
+
     /** The newest leader epoch this log knows. */
     public OptionalInt latestEpoch() {
         return epochs.latestEpoch();
@@ -304,7 +310,11 @@ public final class PartitionLog {
      * @throws OffsetOutOfRangeException when the offset is beyond the high watermark
      */
     public boolean maybeIncrementLogStartOffset(long offset, LogStartOffsetIncrementReason reason) {
-        return maintenance.raiseLogStart(offset, reason);
+        boolean moved = maintenance.raiseLogStart(offset, reason);
+        if (moved) {
+            trimListener.run();
+        }
+        return moved;
     }
 
     /**
@@ -318,6 +328,9 @@ public final class PartitionLog {
             int removed = 0;
             for (LogRetention rule : LogRetention.rulesOf(config())) {
                 removed += maintenance.retire(rule);
+            }
+            if (removed > 0) {
+                trimListener.run();
             }
             return removed;
         });
@@ -335,12 +348,15 @@ public final class PartitionLog {
 
     /** Truncates the log so that it ends at {@code offset}. */
     public LogMaintenance.Truncated truncateTo(long offset) {
-        return store.onDisk("truncating", () -> maintenance.truncateTo(offset));
+        LogMaintenance.Truncated truncated = store.onDisk("truncating", () -> maintenance.truncateTo(offset));
+        trimListener.run();
+        return truncated;
     }
 
     /** Empties the log, which then ends at {@code offset}. Its start may be given as a lower offset. */
     public void truncateFullyAndStartAt(long offset, OptionalLong logStartOffset) {
         store.onDisk("emptying", () -> maintenance.truncateFullyAndStartAt(offset, logStartOffset));
+        trimListener.run();
     }
 
     /** Takes a producer snapshot and closes the files. Records that were not flushed stay in the page cache. */

@@ -17,7 +17,7 @@ import org.apache.kafka.server.util.timer.TimerTask;
  * All requests that wait on partitions, on one hashed wheel timer. Any thread may call it, but never under a partition's
  * lock, since completing a request sends a response.
  *
- * <p>Each kind of request times out on its own thread, so that a fetch that reads a slow disk at its timeout delays no
+ * <p>Each kind of request times out on its own thread, and a fetch on that of its connection, so that a slow disk delays no
  * other kind. The queues of these threads are bounded by the requests in flight and the partitions led.
  */
 public final class DelayedOperations implements AutoCloseable {
@@ -31,7 +31,7 @@ public final class DelayedOperations implements AutoCloseable {
     private final Timer timer;
     private final CommitWaits commits;
     private final Purgatory produce;
-    private final Purgatory fetch;
+    private final FetchWatchers fetch;
     private final Purgatory deleteRecords;
 
     public DelayedOperations() {
@@ -43,7 +43,7 @@ public final class DelayedOperations implements AutoCloseable {
         Executor produceTimeouts = thread("produce");
         this.commits = new CommitWaits(timer, produceTimeouts);
         this.produce = new Purgatory("Produce", timer, produceTimeouts, commits::delayed, commits::watched);
-        this.fetch = new Purgatory("Fetch", timer, thread("fetch"));
+        this.fetch = new FetchWatchers(timer);
         this.deleteRecords = new Purgatory("DeleteRecords", timer, thread("delete-records"));
     }
 
@@ -68,7 +68,7 @@ public final class DelayedOperations implements AutoCloseable {
         return produce;
     }
 
-    public Purgatory fetch() {
+    public FetchWatchers fetch() {
         return fetch;
     }
 
@@ -79,14 +79,14 @@ public final class DelayedOperations implements AutoCloseable {
     /** Checks all requests that wait on the partition: its role, its high watermark or its low watermark changed. */
     public void checkAndCompleteAll(TopicPartition partition) {
         commits.check(partition);
-        for (Purgatory purgatory : List.of(fetch, produce, deleteRecords)) {
-            purgatory.checkAndComplete(partition);
-        }
+        fetch.check(partition);
+        produce.checkAndComplete(partition);
+        deleteRecords.checkAndComplete(partition);
     }
 
     /** Checks waiting fetches only: the leader's log grew, or a follower's high watermark rose. */
     public void checkFetches(TopicPartition partition) {
-        fetch.checkAndComplete(partition);
+        fetch.check(partition);
     }
 
     /** Checks waiting deletions of records only: the low watermark may have risen. */
@@ -108,6 +108,8 @@ public final class DelayedOperations implements AutoCloseable {
         timer.close();
         threads.forEach(
                 thread -> ThreadUtils.shutdownExecutorServiceQuietly(thread, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS));
-        List.of(produce, fetch, deleteRecords).forEach(Purgatory::close);
+        produce.close();
+        fetch.close();
+        deleteRecords.close();
     }
 }

@@ -10,31 +10,44 @@ import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
  * @param logStartOffset -1 before its first fetch
  * @param lastFetchLeaderEndOffset where the leader's log ended at the last fetch
  * @param lastFetchMs when the last fetch came
- * @param lastCaughtUpMs the latest time at which the follower is known to have held all that the leader held
+ * @param caughtUpMs as {@link #lastCaughtUpMs}, without what {@code idle} adds
  * @param brokerEpoch the broker epoch in its last Fetch, -1 where the request's version has none
+ * @param idle the requests of its session since the last fetch, if that was at the log's end
  */
 public record FollowerState(
         long logStartOffset,
         LogOffsetMetadata endOffset,
         long lastFetchLeaderEndOffset,
         long lastFetchMs,
-        long lastCaughtUpMs,
-        OptionalLong brokerEpoch) {
+        long caughtUpMs,
+        OptionalLong brokerEpoch,
+        IdleSpell idle) {
 
     static final long UNKNOWN_OFFSET = -1;
 
-    static final FollowerState UNKNOWN =
-            new FollowerState(UNKNOWN_OFFSET, LogOffsetMetadata.UNKNOWN_OFFSET_METADATA, 0, 0, 0, OptionalLong.empty());
+    static final FollowerState UNKNOWN = new FollowerState(
+            UNKNOWN_OFFSET, LogOffsetMetadata.UNKNOWN_OFFSET_METADATA, 0, 0, 0, OptionalLong.empty(), IdleSpell.NONE);
 
     /** One fetch of the follower, seen by the leader. */
-    record Fetched(LogOffsetMetadata offset, long logStartOffset, long nowMs, long leaderEndOffset, long brokerEpoch) {}
+    record Fetched(
+            LogOffsetMetadata offset,
+            long logStartOffset,
+            long nowMs,
+            long leaderEndOffset,
+            long brokerEpoch,
+            IdleSpell idle) {}
 
     public long endOffsetValue() {
         return endOffset.messageOffset;
     }
 
+    /** The latest time at which the follower is known to have held all that the leader held. */
+    public long lastCaughtUpMs() {
+        return Math.max(caughtUpMs, idle.untilMs());
+    }
+
     boolean isCaughtUp(long leaderEndOffset, long nowMs, long lagTimeMaxMs) {
-        return leaderEndOffset == endOffsetValue() || nowMs - lastCaughtUpMs <= lagTimeMaxMs;
+        return leaderEndOffset == endOffsetValue() || nowMs - lastCaughtUpMs() <= lagTimeMaxMs;
     }
 
     /**
@@ -46,19 +59,17 @@ public record FollowerState(
         if (fetch.brokerEpoch() >= 0 && fetch.brokerEpoch() < brokerEpoch.orElse(-1)) {
             return this;
         }
-        long caughtUpMs = lastCaughtUpMs;
-        if (fetch.offset().messageOffset >= fetch.leaderEndOffset()) {
-            caughtUpMs = Math.max(lastCaughtUpMs, fetch.nowMs());
-        } else if (fetch.offset().messageOffset >= lastFetchLeaderEndOffset) {
-            caughtUpMs = Math.max(lastCaughtUpMs, lastFetchMs);
-        }
+        boolean atEnd = fetch.offset().messageOffset >= fetch.leaderEndOffset();
+        long provenMs =
+                atEnd ? fetch.nowMs() : fetch.offset().messageOffset >= lastFetchLeaderEndOffset ? lastFetchMs : 0;
         return new FollowerState(
                 fetch.logStartOffset(),
                 fetch.offset(),
                 Math.max(fetch.leaderEndOffset(), lastFetchLeaderEndOffset),
                 fetch.nowMs(),
-                caughtUpMs,
-                OptionalLong.of(fetch.brokerEpoch()));
+                Math.max(lastCaughtUpMs(), provenMs),
+                OptionalLong.of(fetch.brokerEpoch()),
+                atEnd ? fetch.idle() : IdleSpell.NONE);
     }
 
     /** The same in a copy of the leader's log: its offset lies at another position there. */
@@ -70,8 +81,9 @@ public record FollowerState(
                         copy.offsetMetadata(endOffsetValue()),
                         lastFetchLeaderEndOffset,
                         lastFetchMs,
-                        lastCaughtUpMs,
-                        brokerEpoch);
+                        caughtUpMs,
+                        brokerEpoch,
+                        idle);
     }
 
     /**
@@ -88,7 +100,9 @@ public record FollowerState(
                         UNKNOWN_OFFSET,
                         0,
                         baseMs,
-                        brokerEpoch)
-                : new FollowerState(logStartOffset, endOffset, leaderEndOffset, baseMs, baseMs, brokerEpoch);
+                        brokerEpoch,
+                        IdleSpell.NONE)
+                : new FollowerState(
+                        logStartOffset, endOffset, leaderEndOffset, baseMs, baseMs, brokerEpoch, IdleSpell.NONE);
     }
 }

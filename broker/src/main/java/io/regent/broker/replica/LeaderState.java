@@ -13,8 +13,6 @@ import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A leader's state in one leader epoch: its followers, the ISR and a pending change of it.
@@ -23,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * does. Each leader epoch has a new one. Responses for an earlier one find it retired, and are dropped.
  */
 public final class LeaderState {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderState.class);
 
     /** How a leader epoch begins. */
     record Start(int leaderEpoch, long epochStartOffset, int partitionEpoch, Set<Integer> isr) {
@@ -143,6 +140,8 @@ public final class LeaderState {
     void commit(Set<Integer> confirmed, int epoch) {
         isr = new IsrState.Committed(confirmed);
         partitionEpoch = epoch;
+        // An idle follower that is no longer a member has to be seen again to rejoin.
+        context.operations().fetch().invalidate(log.topicPartition());
     }
 
     /** Under the write lock: takes over a new replica assignment within the epoch. */
@@ -191,13 +190,22 @@ public final class LeaderState {
 
     /** Under the read lock: records a follower's fetch. @return whether its log end changed */
     boolean fetched(int follower, FollowerState.Fetched fetch) {
-        boolean[] moved = new boolean[1];
-        followers.computeIfPresent(follower, (id, state) -> {
-            FollowerState next = state.after(fetch);
-            moved[0] = next.endOffsetValue() != state.endOffsetValue();
-            return next;
-        });
-        return moved[0];
+        FollowerState before;
+        // Repeats only if another fetch of the same follower was recorded meanwhile.
+        do {
+            before = followers.get(follower);
+        } while (!followers.replace(follower, before, before.after(fetch)));
+        if (before.idle().lasts()) {
+            // Another session of the follower rests here, and relies on the state that this fetch replaced.
+            context.operations().fetch().invalidate(log.topicPartition());
+        }
+        return fetch.offset().messageOffset != before.endOffsetValue();
+    }
+
+    /** Whether the follower is in the ISR, and counts as caught up through this spell. */
+    public boolean restsIn(int follower, IdleSpell spell) {
+        FollowerState state = followers.get(follower);
+        return state != null && state.idle() == spell && isr.isr().contains(follower);
     }
 
     /** Under the read or write lock: raises the high watermark as far as the ISR has come. @return whether it rose */
@@ -207,10 +215,11 @@ public final class LeaderState {
         }
         LogOffsetMetadata next = IsrPolicy.highWatermark(
                 isr, followers, view(), context.settings().lagTimeMaxMs(), context::mayJoinIsr);
-        Optional<LogOffsetMetadata> old = log.maybeIncrementHighWatermark(next);
-        old.ifPresent(before ->
-                LOG.debug("High watermark of {} rose from {} to {}", log.topicPartition(), before, next.messageOffset));
-        return old.isPresent();
+        long present = log.highWatermark();
+        // At the same offset it can only move to the start of a new segment. Anything less needs no lock of the log.
+        boolean mayMove =
+                next.messageOffset > present || (next.messageOffset == present && next.segmentBaseOffset == present);
+        return mayMove && log.maybeIncrementHighWatermark(next).isPresent();
     }
 
     CommitProgress commitProgress() {

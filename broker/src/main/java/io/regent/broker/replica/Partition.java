@@ -16,10 +16,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrPartitionState;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
-import org.apache.kafka.storage.internals.log.LeaderHwChange;
+import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
 import org.apache.kafka.storage.internals.log.LogOffsetsListener;
+import org.apache.kafka.storage.internals.log.LogReadInfo;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
@@ -260,6 +262,7 @@ public final class Partition {
                 listeners.notifyHighWatermark(topicPartition, offset, ledSince());
             }
         });
+        opened.setTrimListener(this::invalidateFetches);
         log = Optional.of(opened);
     }
 
@@ -306,7 +309,7 @@ public final class Partition {
     }
 
     /** An append by the leader, and the leader epoch in which it was made. */
-    public record Appended(LogAppendInfo info, int leaderEpoch) {}
+    public record Appended(LogAppendInfo info, int leaderEpoch, boolean highWatermarkRose) {}
 
     /**
      * Appends as the leader. Waiting fetches are woken by the caller.
@@ -317,17 +320,18 @@ public final class Partition {
      */
     public Appended appendAsLeader(
             MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
-        return underRead(() -> {
+        lock.readLock().lock();
+        try {
             LeaderState state = leader.orElseThrow(this::notLeader);
             if (isFenced()) {
                 throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
                         + topicPartition + " until the controller confirms that it is still the leader");
             }
             LogAppendInfo info = state.append(records, origin, requiredAcks, guard);
-            LeaderHwChange change =
-                    state.maybeIncrementHighWatermark() ? LeaderHwChange.INCREASED : LeaderHwChange.SAME;
-            return new Appended(info.copy(change), state.leaderEpoch());
-        });
+            return new Appended(info, state.leaderEpoch(), state.maybeIncrementHighWatermark());
+        } finally {
+            lock.readLock().unlock();
+        }
     }
 
     public NotLeaderOrFollowerException notLeader() {
@@ -335,17 +339,53 @@ public final class Partition {
                 + topicPartition + " in epoch " + leaderEpoch);
     }
 
-    /** Records a follower's fetch. This may add it to the ISR, raise the high watermark and complete requests. */
-    void onFollowerFetch(LeaderState state, int follower, FollowerState.Fetched fetch, PartitionLog readFrom) {
+    /** As {@link PartitionReader#read}, for the first read of a follower's request. That may add it to the ISR and complete requests. */
+    public LogReadInfo readAndRecordProgress(
+            FetchParams params,
+            FetchRequest.PartitionData wanted,
+            PartitionReader.Limits limits,
+            long nowMs,
+            IdleSpell idle) {
         boolean lowWatermarkWanted = context.operations().deleteRecords().delayed() > 0;
-        long lowBefore = lowWatermarkWanted ? state.lowWatermark() : 0;
-        boolean moved =
-                underRead(() -> !state.isRetired() && state.log() == readFrom && state.fetched(follower, fetch));
-        isrChanges.maybeExpand(state, follower);
-        boolean raised = moved && underRead(() -> !state.isRetired() && state.maybeIncrementHighWatermark());
+        LeaderState state;
+        LogReadInfo read;
+        long lowBefore;
+        boolean moved;
+        boolean member;
+        boolean raised;
+        lock.readLock().lock();
+        try {
+            read = new PartitionReader(this).readLocked(params, wanted, limits);
+            if (read.divergingEpoch.isPresent()) {
+                return read;
+            }
+            state = leader.orElseThrow();
+            lowBefore = lowWatermarkWanted ? state.lowWatermark() : 0;
+            moved = state.fetched(
+                    params.replicaId,
+                    new FollowerState.Fetched(
+                            read.fetchedData.fetchOffsetMetadata,
+                            wanted.logStartOffset,
+                            nowMs,
+                            read.logEndOffset,
+                            params.replicaEpoch,
+                            idle));
+            member = state.isr().isr().contains(params.replicaId);
+            raised = member && moved && state.maybeIncrementHighWatermark();
+        } finally {
+            lock.readLock().unlock();
+        }
+        if (!member) {
+            // First, or the high watermark could leave the follower behind.
+            isrChanges.maybeExpand(state, params.replicaId);
+            if (moved) {
+                maybeIncrementHighWatermark();
+            }
+        }
         if (raised || (lowWatermarkWanted && state.lowWatermark() > lowBefore)) {
             context.operations().checkAndCompleteAll(topicPartition);
         }
+        return read;
     }
 
     /** Proposes to remove followers from the ISR that lag too long, if this broker leads. Called periodically. */
@@ -396,7 +436,15 @@ public final class Partition {
     }
 
     private <T> T underWrite(Supplier<T> work) {
-        return under(lock.writeLock(), work);
+        return under(lock.writeLock(), () -> {
+            // Fetches read under the lock, so they see the change that follows.
+            invalidateFetches();
+            return work.get();
+        });
+    }
+
+    private void invalidateFetches() {
+        context.operations().fetch().invalidate(topicPartition);
     }
 
     private static <T> T under(Lock held, Supplier<T> work) {

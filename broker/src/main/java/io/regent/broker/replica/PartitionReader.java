@@ -9,14 +9,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.storage.internals.log.FetchDataInfo;
-import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.LogOffsetSnapshot;
 import org.apache.kafka.storage.internals.log.LogReadInfo;
 
 /**
  * Reads one partition's log for a client or a follower, after checking the leader epoch in the request. Any thread may
- * use it. It changes only the leader's {@link FollowerState} of a follower that fetches.
+ * use it. It changes nothing.
  */
 public final class PartitionReader {
     private final Partition partition;
@@ -34,35 +33,38 @@ public final class PartitionReader {
     /**
      * Reads records, or finds that the reader's log has diverged from this one.
      *
-     * @param recordProgress whether a follower's fetch counts: once per request, not when a waiting fetch is read again
      * @throws org.apache.kafka.common.errors.ApiException for epochs and offsets that do not fit
      */
-    public LogReadInfo read(
-            FetchParams params, FetchRequest.PartitionData wanted, Limits limits, boolean recordProgress, long nowMs) {
-        if (!params.isFromFollower()) {
-            return partition.underRead(
-                    () -> readLog(logFor(wanted.currentLeaderEpoch, params.fetchOnlyLeader()), params, wanted, limits));
-        }
-        record Result(PartitionLog log, Optional<LeaderState> leader, LogReadInfo read) {}
-        Result result = partition.underRead(() -> {
-            PartitionLog log = logFor(wanted.currentLeaderEpoch, params.fetchOnlyLeader());
+    public LogReadInfo read(FetchParams params, FetchRequest.PartitionData wanted, Limits limits) {
+        return partition.underRead(() -> readLocked(params, wanted, limits));
+    }
+
+    LogReadInfo readLocked(FetchParams params, FetchRequest.PartitionData wanted, Limits limits) {
+        PartitionLog log = logFor(wanted.currentLeaderEpoch, params.fetchOnlyLeader());
+        if (params.isFromFollower()) {
             requireFollower(params.replicaId, wanted);
-            return new Result(log, partition.leaderState(), readLog(log, params, wanted, limits));
-        });
-        boolean diverged = result.read.divergingEpoch.isPresent();
-        if (recordProgress && !diverged && result.leader.isPresent()) {
-            partition.onFollowerFetch(
-                    result.leader.get(),
-                    params.replicaId,
-                    new FollowerState.Fetched(
-                            result.read.fetchedData.fetchOffsetMetadata,
-                            wanted.logStartOffset,
-                            nowMs,
-                            result.read.logEndOffset,
-                            params.replicaEpoch),
-                    result.log);
         }
-        return result.read;
+        // Taken before the read: what is appended meanwhile must not make the follower look as if it lagged.
+        long highWatermark = log.highWatermark();
+        long logStart = log.logStartOffset();
+        long logEnd = log.logEndOffset();
+        long lastStable = log.lastStableOffset();
+        Optional<FetchResponseData.EpochEndOffset> diverging = mayDiverge(wanted, logStart, logEnd)
+                ? divergence(log, wanted.lastFetchedEpoch.orElseThrow(), wanted.fetchOffset, logStart)
+                : Optional.empty();
+        FetchDataInfo data = diverging.isPresent()
+                ? FetchDataInfo.empty(wanted.fetchOffset)
+                : log.read(wanted.fetchOffset, limits.maxBytes, params.isolation, limits.minOneMessage);
+        return new LogReadInfo(data, diverging, highWatermark, logStart, logEnd, lastStable);
+    }
+
+    /** A leader's own epoch reaches to the log's end, which saves the search for it. */
+    private boolean mayDiverge(FetchRequest.PartitionData wanted, long logStart, long logEnd) {
+        return wanted.lastFetchedEpoch.isPresent()
+                && !(partition.isLeader()
+                        && wanted.lastFetchedEpoch.get() == partition.leaderEpoch()
+                        && wanted.fetchOffset >= logStart
+                        && wanted.fetchOffset <= logEnd);
     }
 
     /** The bounds of the log for a reader in {@code currentLeaderEpoch}; the errors are those of {@link #read}. */
@@ -86,9 +88,8 @@ public final class PartitionReader {
     }
 
     private Errors epochError(Optional<Integer> currentLeaderEpoch) {
-        int difference = currentLeaderEpoch
-                .map(epoch -> Integer.compare(epoch, partition.leaderEpoch()))
-                .orElse(0);
+        int difference =
+                currentLeaderEpoch.isEmpty() ? 0 : Integer.compare(currentLeaderEpoch.get(), partition.leaderEpoch());
         return difference < 0 ? Errors.FENCED_LEADER_EPOCH : difference > 0 ? Errors.UNKNOWN_LEADER_EPOCH : Errors.NONE;
     }
 
@@ -103,34 +104,11 @@ public final class PartitionReader {
         }
     }
 
-    private LogReadInfo readLog(
-            PartitionLog log, FetchParams params, FetchRequest.PartitionData wanted, Limits limits) {
-        // Taken before the read: what is appended meanwhile must not make the follower look as if it lagged.
-        Bounds bounds =
-                new Bounds(log.highWatermark(), log.logStartOffset(), log.logEndOffset(), log.lastStableOffset());
-        if (wanted.lastFetchedEpoch.isPresent()) {
-            Optional<FetchResponseData.EpochEndOffset> diverging =
-                    divergence(log, wanted.lastFetchedEpoch.get(), wanted.fetchOffset, bounds.logStart);
-            if (diverging.isPresent()) {
-                return bounds.readInfo(FetchDataInfo.empty(wanted.fetchOffset), diverging);
-            }
-        }
-        FetchIsolation isolation = params.isolation;
-        FetchDataInfo data = log.read(wanted.fetchOffset, limits.maxBytes, isolation, limits.minOneMessage);
-        return bounds.readInfo(data, Optional.empty());
-    }
-
-    private record Bounds(long highWatermark, long logStart, long logEnd, long lastStable) {
-        LogReadInfo readInfo(FetchDataInfo data, Optional<FetchResponseData.EpochEndOffset> diverging) {
-            return new LogReadInfo(data, diverging, highWatermark, logStart, logEnd, lastStable);
-        }
-    }
-
     /**
      * Where the reader's log diverges from this one, if its last epoch is unknown here or ended below its offset
      * (KIP-595).
      */
-    public Optional<FetchResponseData.EpochEndOffset> divergence(
+    private Optional<FetchResponseData.EpochEndOffset> divergence(
             PartitionLog log, int lastFetchedEpoch, long fetchOffset, long logStartOffset) {
         OffsetAndEpoch end = log.endOffsetForEpoch(lastFetchedEpoch)
                 .or(() -> endByLeadership(log, lastFetchedEpoch))

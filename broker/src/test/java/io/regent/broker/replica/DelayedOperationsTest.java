@@ -141,17 +141,16 @@ class DelayedOperationsTest {
         try (DelayedOperations others = new DelayedOperations(new SystemTimerReaper("stumbling", stumbling))) {
             await().atMost(Duration.ofSeconds(10)).until(() -> turns.get() > 1);
             Waiting waiting = new Waiting(1, () -> {});
-            others.fetch().tryCompleteElseWatch(waiting);
+            others.deleteRecords().tryCompleteElseWatch(waiting);
             assertThat(waiting.result().get(10, TimeUnit.SECONDS)).isEqualTo("ended");
         }
     }
 
-    /** A fetch reads its logs at its timeout, and a held append writes to them. */
+    /** A held append writes to its logs at its timeout. */
     @ParameterizedTest
-    @ValueSource(strings = {"fetch", "held append"})
+    @ValueSource(strings = {"delete records", "held append"})
     void aTimeoutThatWaitsForADiskDelaysNoOtherKind(String slowKind) throws Exception {
         Map<String, Consumer<Waiting>> kinds = new HashMap<>(Map.of(
-                "fetch", operations.fetch()::tryCompleteElseWatch,
                 "produce", operations.produce()::tryCompleteElseWatch,
                 "delete records", operations.deleteRecords()::tryCompleteElseWatch,
                 "held append", operations::holdAppend));

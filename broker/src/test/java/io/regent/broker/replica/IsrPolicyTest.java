@@ -15,7 +15,8 @@ class IsrPolicyTest {
     private static final LeaderView LEADER = new LeaderView(new LogOffsetMetadata(50), 40, 30, NOW_MS);
 
     private static FollowerState at(long offset, long caughtUpMs) {
-        return new FollowerState(0, new LogOffsetMetadata(offset), 50, caughtUpMs, caughtUpMs, OptionalLong.of(1));
+        return new FollowerState(
+                0, new LogOffsetMetadata(offset), 50, caughtUpMs, caughtUpMs, OptionalLong.of(1), IdleSpell.NONE);
     }
 
     private static long watermark(IsrState isr, Map<Integer, FollowerState> followers) {
@@ -71,13 +72,16 @@ class IsrPolicyTest {
     @Test
     void aFollowerIsCaughtUpAsOfTheFetchBeforeWhenItReachesTheEndOfThen() {
         FollowerState start = at(10, 0);
-        FollowerState first = start.after(new FollowerState.Fetched(new LogOffsetMetadata(20), 0, 1_000, 50, 7));
+        FollowerState first =
+                start.after(new FollowerState.Fetched(new LogOffsetMetadata(20), 0, 1_000, 50, 7, IdleSpell.NONE));
         assertThat(first.lastCaughtUpMs()).isZero();
 
-        FollowerState second = first.after(new FollowerState.Fetched(new LogOffsetMetadata(50), 0, 2_000, 80, 7));
+        FollowerState second =
+                first.after(new FollowerState.Fetched(new LogOffsetMetadata(50), 0, 2_000, 80, 7, IdleSpell.NONE));
         assertThat(second.lastCaughtUpMs()).isEqualTo(1_000);
 
-        FollowerState third = second.after(new FollowerState.Fetched(new LogOffsetMetadata(90), 0, 3_000, 90, 7));
+        FollowerState third =
+                second.after(new FollowerState.Fetched(new LogOffsetMetadata(90), 0, 3_000, 90, 7, IdleSpell.NONE));
         assertThat(third.lastCaughtUpMs()).isEqualTo(3_000);
     }
 

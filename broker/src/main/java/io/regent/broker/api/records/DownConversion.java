@@ -47,13 +47,17 @@ record DownConversion(
     private static final short LAST_WITH_FORMAT_1 = 3;
     private static final short FIRST_WITH_ZSTD = 10;
 
+    static boolean appliesTo(short version) {
+        return version < FIRST_WITH_ZSTD;
+    }
+
     /** @param maxBytes of the converted records together; only the first batch of the response may exceed it */
     void adapt(
             FetchResponse response,
             short version,
             int maxBytes,
             Map<TopicIdPartition, FetchRequest.PartitionData> requested) {
-        if (version >= FIRST_WITH_ZSTD) {
+        if (!appliesTo(version)) {
             return;
         }
         int usedBytes = 0;

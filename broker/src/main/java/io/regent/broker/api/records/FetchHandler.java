@@ -3,19 +3,15 @@ package io.regent.broker.api.records;
 import io.regent.broker.api.records.session.FetchContext;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.api.records.session.SessionOwner;
-import io.regent.broker.api.routing.Responses;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
-import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
-import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.ReplicaManager;
-import io.regent.broker.replica.serving.PendingFetch;
+import io.regent.broker.replica.serving.FetchSet;
+import io.regent.broker.replica.serving.FetchWait;
 import io.regent.controller.threads.EssentialThreads;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +23,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -39,12 +36,11 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.ThreadUtils;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.FetchParams;
-import org.apache.kafka.storage.internals.log.FetchPartitionData;
 
 /**
  * Serves Fetch for consumers and followers, with and without fetch sessions.
  *
- * <p>Called by request threads; a fetch that finds fewer than min.bytes is completed later, by another thread. Records
+ * <p>Called by request threads; a fetch that finds fewer than min.bytes is completed later, on its request's executor. Records
  * are sent from the log's files, except to old clients that need an older format.
  */
 public final class FetchHandler implements RequestHandler, AutoCloseable {
@@ -57,9 +53,6 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     private static final int CONVERTER_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 4);
 
     private static final long ABANDONED_CHECK_INTERVAL_MS = 1_000;
-
-    /** Older clients do not know KAFKA_STORAGE_ERROR. */
-    private static final short FIRST_WITH_STORAGE_ERROR = 6;
 
     private static final short FIRST_WITH_RACK = 11;
     private static final short FIRST_WITH_CURRENT_LEADER = 16;
@@ -107,54 +100,101 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     @Override
     public void handle(Request request) {
         FetchRequest body = request.body(FetchRequest.class);
-        MetadataSnapshot now = metadata.current();
         Access access = request.access();
         boolean follower = body.isFromFollower() && access.allowsOnCluster(AclOperation.CLUSTER_ACTION);
-        FetchContext context =
-                sessions.context(body, new SessionOwner(request.context().principal, follower), now.namesById());
-        Predicate<String> readable = readable(access, body, follower, context);
-        LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> refused = new LinkedHashMap<>();
-        LinkedHashMap<TopicIdPartition, FetchRequest.PartitionData> wanted = new LinkedHashMap<>();
-        context.forEach((partition, requested) -> {
-            if (!readable.test(partition.topic())) {
-                refused.put(partition, refusal(partition, Errors.TOPIC_AUTHORIZATION_FAILED));
-            } else if (partition.topic() == null) {
-                refused.put(partition, refusal(partition, Errors.UNKNOWN_TOPIC_ID));
-            } else if (!now.contains(partition.topicPartition())) {
-                refused.put(partition, refusal(partition, Errors.UNKNOWN_TOPIC_OR_PARTITION));
-            } else {
-                wanted.put(partition, requested);
-            }
-        });
-        if (wanted.isEmpty()) {
-            request.reply(context.respond(refused));
-            return;
-        }
-        FetchParams params = params(request, body);
-        PendingFetch fetch = replicas.fetches().fetch(params, wanted);
-        Responses.sendWhenDone(fetch, request, read -> response(request, params, context, wanted, read, refused));
-        if (!fetch.isDone()) {
-            WaitingFetches waiting = body.isFromFollower() ? waitingFollowers : waitingConsumers;
-            waiting.add(fetch, WaitingFetches.bytesOf(body, wanted.size() + refused.size()), request::isConnected);
+        switch (sessions.context(body, new SessionOwner(request.context().principal, follower), replicas.fetches())) {
+            case FetchContext.Refused refused -> request.reply(refused.response());
+            case FetchContext.Accepted context ->
+                serve(
+                        request,
+                        params(request, body),
+                        context,
+                        new Rights(access, body.isFromFollower(), follower, metadata));
         }
     }
 
+    private void serve(Request request, FetchParams params, FetchContext.Accepted context, Rights rights) {
+        FetchSet partitions = context.partitions();
+        WaitingFetches waiting = params.isFromFollower() ? waitingFollowers : waitingConsumers;
+        FetchResponse response = null;
+        FetchWait wait = null;
+        int size;
+        try {
+            synchronized (partitions) {
+                size = partitions.size();
+                if (!context.isCurrent()) {
+                    response = context.withoutPartitions();
+                } else if (partitions.read(params, rights)) {
+                    response = response(request, params, context);
+                } else {
+                    wait = partitions.await(params, request.executor(), ended -> {
+                        waiting.remove(ended);
+                        respondAfterWait(request, params, context);
+                    });
+                }
+            }
+        } catch (Throwable e) {
+            fail(request, context, e);
+            return;
+        }
+        if (wait == null) {
+            request.reply(response);
+        } else {
+            waiting.add(wait, WaitingFetches.bytesOf(request.body(FetchRequest.class), size), request::isConnected);
+        }
+    }
+
+    private void respondAfterWait(Request request, FetchParams params, FetchContext.Accepted context) {
+        try {
+            FetchResponse response;
+            synchronized (context.partitions()) {
+                // Records for a closed connection would only use up throttles and quotas.
+                if (context.isCurrent() && request.isConnected()) {
+                    context.partitions().readAgain(params);
+                    response = response(request, params, context);
+                } else {
+                    response = context.withoutPartitions();
+                }
+            }
+            request.reply(response);
+        } catch (Throwable e) {
+            fail(request, context, e);
+        }
+    }
+
+    /** The client starts again with a full fetch. Without this, a set that no session holds would stay subscribed. */
+    private static void fail(Request request, FetchContext.Accepted context, Throwable cause) {
+        if (context instanceof FetchContext.Full) {
+            context.partitions().close();
+        }
+        request.fail(cause);
+    }
+
     /**
-     * The topics that a fetch may read, those of its session included. A replica id is a claim, which gives a broker all topics and
-     * anyone else none. Consumers pass with the null name of an unknown topic id, which has an error of its own.
+     * A replica id is a claim, which gives a broker all topics and anyone else none. Consumers pass with the null name of an unknown topic
+     * id, which has an error of its own.
      */
-    private static Predicate<String> readable(
-            Access access, FetchRequest body, boolean follower, FetchContext context) {
-        if (follower || !access.isRestricted()) {
-            return topic -> true;
+    private record Rights(Access access, boolean claimsReplica, boolean follower, MetadataCache metadata)
+            implements FetchSet.Admission {
+
+        @Override
+        public boolean isRestricted() {
+            return !follower && access.isRestricted();
         }
-        if (body.isFromFollower()) {
-            return topic -> false;
+
+        @Override
+        public Predicate<String> readable(Set<String> topics) {
+            if (claimsReplica) {
+                return topic -> false;
+            }
+            Set<String> allowed = access.allowed(AclOperation.READ, ResourceType.TOPIC, topics);
+            return topic -> topic == null || allowed.contains(topic);
         }
-        Set<String> topics = new HashSet<>();
-        context.forEach((partition, requested) -> topics.add(partition.topic()));
-        Set<String> allowed = access.allowed(AclOperation.READ, ResourceType.TOPIC, topics);
-        return topic -> topic == null || allowed.contains(topic);
+
+        @Override
+        public boolean exists(TopicPartition partition) {
+            return metadata.current().contains(partition);
+        }
     }
 
     /** Ends its threads once they are idle. An interrupt would close the files that they read. */
@@ -190,77 +230,61 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
                 client);
     }
 
-    private FetchResponse response(
-            Request request,
-            FetchParams params,
-            FetchContext context,
-            Map<TopicIdPartition, FetchRequest.PartitionData> wanted,
-            Map<TopicIdPartition, FetchPartitionData> read,
-            Map<TopicIdPartition, FetchResponseData.PartitionData> refused) {
-        long bytes = read.values().stream()
-                .mapToLong(data -> data.records.sizeInBytes())
-                .sum();
-        if (!request.admitRecords(bytes)) {
-            return context.throttled();
+    private FetchResponse response(Request request, FetchParams params, FetchContext.Accepted context) {
+        if (!request.admitRecords(context.partitions().bytesRead())) {
+            return context.withoutPartitions();
         }
-        short version = request.header().apiVersion();
-        CurrentLeaders leaders =
-                CurrentLeaders.knownTo(replicas.partitions(), metadata.current(), request.context().listenerName);
-        LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> fetchedData = new LinkedHashMap<>();
-        read.forEach((id, data) -> {
-            FetchResponseData.PartitionData partition = partition(id, data, version);
-            boolean wrongLeader =
-                    data.error == Errors.NOT_LEADER_OR_FOLLOWER || data.error == Errors.FENCED_LEADER_EPOCH;
-            if (wrongLeader && version >= FIRST_WITH_CURRENT_LEADER) {
-                CurrentLeaders.Leader leader = leaders.of(id.topicPartition());
-                partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
-            }
-            fetchedData.put(id, partition);
-        });
-        fetchedData.putAll(refused);
-        FetchResponse response = context.respond(fetchedData);
-        leaders.named()
-                .forEach(node -> response.data()
-                        .nodeEndpoints()
-                        .add(new FetchResponseData.NodeEndpoint()
-                                .setNodeId(node.id())
-                                .setHost(node.host())
-                                .setPort(node.port())
-                                .setRack(node.rack())));
+        short version = params.requestVersion;
+        Map<TopicIdPartition, FetchRequest.PartitionData> wanted =
+                DownConversion.appliesTo(version) ? context.partitions().wanted() : Map.of();
+        FetchResponse response = context.respond(params);
+        if (version >= FIRST_WITH_CURRENT_LEADER) {
+            nameLeaders(request, response);
+        }
         conversion.adapt(response, version, params.maxBytes, wanted);
-        count(request.body(FetchRequest.class), response, read);
+        if (!params.isFromFollower()) {
+            countForConsumer(response);
+        }
         return response;
     }
 
-    private void count(FetchRequest body, FetchResponse response, Map<TopicIdPartition, FetchPartitionData> read) {
-        TopicTraffic traffic = replicas.traffic();
-        if (body.isFromFollower()) {
-            read.values().forEach(data -> traffic.sentToFollower(data.records.sizeInBytes(), data.isReassignmentFetch));
-            return;
-        }
+    private void nameLeaders(Request request, FetchResponse response) {
+        CurrentLeaders leaders = null;
         for (FetchableTopicResponse topic : response.data().responses()) {
-            if (topic.topic() != null) {
-                topic.partitions()
-                        .forEach(sent -> traffic.sentToConsumer(topic.topic(), FetchResponse.recordsSize(sent)));
+            for (FetchResponseData.PartitionData partition : topic.partitions()) {
+                if (partition.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()
+                        || partition.errorCode() == Errors.FENCED_LEADER_EPOCH.code()) {
+                    if (leaders == null) {
+                        leaders = CurrentLeaders.knownTo(
+                                replicas.partitions(), metadata.current(), request.context().listenerName);
+                    }
+                    CurrentLeaders.Leader leader =
+                            leaders.of(new TopicPartition(topic.topic(), partition.partitionIndex()));
+                    partition.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+                }
             }
+        }
+        if (leaders != null) {
+            leaders.named()
+                    .forEach(node -> response.data()
+                            .nodeEndpoints()
+                            .add(new FetchResponseData.NodeEndpoint()
+                                    .setNodeId(node.id())
+                                    .setHost(node.host())
+                                    .setPort(node.port())
+                                    .setRack(node.rack())));
         }
     }
 
-    private static FetchResponseData.PartitionData partition(
-            TopicIdPartition id, FetchPartitionData data, short version) {
-        Errors error = data.error == Errors.KAFKA_STORAGE_ERROR && version < FIRST_WITH_STORAGE_ERROR
-                ? Errors.NOT_LEADER_OR_FOLLOWER
-                : data.error;
-        FetchResponseData.PartitionData partition = new FetchResponseData.PartitionData()
-                .setPartitionIndex(id.partition())
-                .setErrorCode(error.code())
-                .setHighWatermark(data.highWatermark)
-                .setLastStableOffset(data.lastStableOffset.orElse(FetchResponse.INVALID_LAST_STABLE_OFFSET))
-                .setLogStartOffset(data.logStartOffset)
-                .setAbortedTransactions(data.abortedTransactions.orElse(null))
-                .setRecords(data.records)
-                .setPreferredReadReplica(data.preferredReadReplica.orElse(FetchResponse.INVALID_PREFERRED_REPLICA_ID));
-        data.divergingEpoch.ifPresent(partition::setDivergingEpoch);
-        return partition;
+    private void countForConsumer(FetchResponse response) {
+        for (FetchableTopicResponse topic : response.data().responses()) {
+            int bytes = 0;
+            for (FetchResponseData.PartitionData partition : topic.partitions()) {
+                bytes += FetchResponse.recordsSize(partition);
+            }
+            if (topic.topic() != null) {
+                replicas.traffic().sentToConsumer(topic.topic(), bytes);
+            }
+        }
     }
 }

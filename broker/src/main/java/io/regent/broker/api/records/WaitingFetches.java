@@ -1,6 +1,6 @@
 package io.regent.broker.api.records;
 
-import io.regent.broker.replica.serving.PendingFetch;
+import io.regent.broker.replica.serving.FetchWait;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,10 +17,10 @@ import org.apache.kafka.common.requests.FetchRequest;
  * fetches again sooner.
  */
 final class WaitingFetches {
-    /** The request with its header, its futures and its timer task. */
+    /** The request with its header, and its timer task. */
     private static final int REQUEST_BYTES = 2048;
 
-    /** What a partition or a topic takes in the maps of the request, the handler and the purgatory. */
+    /** What a partition or a topic takes in the request and as a slot. */
     private static final int ENTRY_BYTES = 400;
 
     /** How much larger a request is once it is parsed. */
@@ -31,7 +31,7 @@ final class WaitingFetches {
     private final long limitBytes;
 
     /** Oldest first. */
-    private final SequencedMap<PendingFetch, Wait> waits = new LinkedHashMap<>();
+    private final SequencedMap<FetchWait, Wait> waits = new LinkedHashMap<>();
 
     private long heldBytes;
 
@@ -55,12 +55,15 @@ final class WaitingFetches {
     }
 
     /**
-     * Counts a fetch until it completes, and ends the oldest waits to make room for it: ordinary clients do not wait long.
+     * Counts a fetch until it is removed, and ends the oldest waits to make room for it: ordinary clients do not wait long.
      * The newest always waits, or a client with more partitions than the limit allows would fetch in a busy loop.
      */
-    void add(PendingFetch fetch, long bytes, BooleanSupplier isConnected) {
-        List<PendingFetch> displaced = new ArrayList<>();
+    void add(FetchWait fetch, long bytes, BooleanSupplier isConnected) {
+        List<FetchWait> displaced = new ArrayList<>();
         synchronized (this) {
+            if (fetch.hasEnded()) {
+                return;
+            }
             heldBytes += bytes;
             while (heldBytes > limitBytes && !waits.isEmpty()) {
                 displaced.add(waits.firstEntry().getKey());
@@ -68,13 +71,13 @@ final class WaitingFetches {
             }
             waits.put(fetch, new Wait(bytes, isConnected));
         }
-        var unused = fetch.whenComplete((read, failure) -> remove(fetch));
-        displaced.forEach(PendingFetch::stopWaiting);
+
+        displaced.forEach(FetchWait::end);
     }
 
     /** Ends the waits of clients that have closed their connections. Called periodically. */
     void endAbandoned() {
-        List<PendingFetch> abandoned = new ArrayList<>();
+        List<FetchWait> abandoned = new ArrayList<>();
         synchronized (this) {
             waits.forEach((fetch, wait) -> {
                 if (!wait.isConnected.getAsBoolean()) {
@@ -82,10 +85,11 @@ final class WaitingFetches {
                 }
             });
         }
-        abandoned.forEach(PendingFetch::stopWaiting);
+        abandoned.forEach(FetchWait::end);
     }
 
-    private synchronized void remove(PendingFetch fetch) {
+    /** Called when a wait has ended. */
+    synchronized void remove(FetchWait fetch) {
         Wait removed = waits.remove(fetch);
         heldBytes -= removed == null ? 0 : removed.bytes;
     }

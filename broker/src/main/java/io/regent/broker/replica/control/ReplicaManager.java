@@ -17,7 +17,6 @@ import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.fetcher.FetcherThread;
 import io.regent.broker.replica.fetcher.ReplicaFetchers;
 import io.regent.broker.replica.serving.Appends;
-import io.regent.broker.replica.serving.FetchReader;
 import io.regent.broker.replica.serving.Fetches;
 import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
@@ -127,7 +126,7 @@ public final class ReplicaManager implements AutoCloseable {
         this.appends = new Appends(partitions, context);
         PreferredReadReplica preferred =
                 new PreferredReadReplica(environment.replicaSelector(), environment.metadata());
-        this.fetches = new Fetches(partitions, new FetchReader(partitions, preferred, context), context);
+        this.fetches = new Fetches(partitions, preferred, context);
         this.offsets = new OffsetQueries(partitions);
         this.recordDeletion = new RecordDeletion(partitions, context.operations());
     }

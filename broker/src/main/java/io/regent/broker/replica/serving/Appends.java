@@ -28,7 +28,6 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
-import org.apache.kafka.storage.internals.log.LeaderHwChange;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
@@ -119,7 +118,7 @@ public final class Appends {
         // After all appends, so that a woken fetch finds them all.
         for (PartitionWrite write : request.writes()) {
             if (write.appended != null) {
-                wakeReaders(write.id(), highWatermarkRose(write.appended));
+                wakeReaders(write.id(), write.appended.highWatermarkRose());
             }
         }
         Runnable whenAcknowledged = outOfOrder ? afterEarlyBatches(request, whenDone) : whenDone;
@@ -140,7 +139,7 @@ public final class Appends {
             long endOffset = write.appended.info().lastOffset() + 1;
             int leaderEpoch = write.appended.leaderEpoch();
             // A leader that is alone in the ISR commits by appending.
-            Optional<Errors> result = highWatermarkRose(write.appended)
+            Optional<Errors> result = write.appended.highWatermarkRose()
                     ? AcksAllCompletion.result(endOffset, leaderEpoch, write.partition.commitProgress())
                     : Optional.empty();
             if (result.isPresent()) {
@@ -237,7 +236,7 @@ public final class Appends {
             });
             traffic.produceRequested(topicPartition.topic());
             count(topicPartition.topic(), records, appended.info());
-            wakeReaders(topicPartition, highWatermarkRose(appended));
+            wakeReaders(topicPartition, appended.highWatermarkRose());
             return appended;
         } catch (RecordValidationException e) {
             throw e.invalidException();
@@ -287,10 +286,6 @@ public final class Appends {
         if (converted > 0) {
             traffic.convertedForLog(topic, converted);
         }
-    }
-
-    private static boolean highWatermarkRose(Partition.Appended appended) {
-        return appended.info().leaderHwChange() == LeaderHwChange.INCREASED;
     }
 
     private PartitionResponse refused(TopicPartition topicPartition, Throwable cause) {

@@ -1,22 +1,11 @@
 package io.regent.broker.replica.serving;
 
-import io.regent.broker.replica.serving.FetchReader.PartitionRead;
-import java.util.Collection;
 import java.util.OptionalInt;
-import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 
-/** Decides when a Fetch has enough data, or another reason to complete. Pure. */
+/** Measures what a waiting Fetch could read, without a read. Pure. */
 final class FetchCompletion {
     private FetchCompletion() {}
-
-    /** Whether a fetch completes with what its first read found, rather than wait for fetch.min.bytes. */
-    static boolean isDone(FetchParams params, Collection<PartitionRead> reads) {
-        return params.maxWaitMs <= 0
-                || reads.isEmpty()
-                || reads.stream().mapToLong(PartitionRead::bytes).sum() >= params.minBytes
-                || reads.stream().anyMatch(PartitionRead::isUrgent);
-    }
 
     /**
      * The bytes that a waiting fetch could read from a partition by now.

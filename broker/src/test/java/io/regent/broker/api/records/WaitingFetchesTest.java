@@ -9,6 +9,7 @@ import io.regent.broker.network.RequestServer;
 import io.regent.broker.network.TestClient;
 import io.regent.broker.network.TestServer;
 import io.regent.broker.replica.control.TestBroker;
+import io.regent.broker.replica.control.TestFetches;
 import io.regent.broker.replica.control.TestRecords;
 import io.regent.broker.replica.serving.AppendRequest;
 import java.io.IOException;
@@ -184,9 +185,8 @@ class WaitingFetchesTest {
                 1 << 20,
                 FetchIsolation.HIGH_WATERMARK,
                 Optional.empty());
-        var waiting = broker.replicas
-                .fetches()
-                .fetch(params, request(CONSUMER, PARTITIONS).fetchData(Map.of()));
+        var waiting =
+                TestFetches.fetch(broker, params, request(CONSUMER, PARTITIONS).fetchData(Map.of()));
         TopicPartition second = new TopicPartition(TestBroker.TOPIC, 1);
 
         // This append notifies nobody, so only a look at all partitions would find it.

@@ -156,19 +156,18 @@ class ChangeDuringWaitTest {
         var client = new ClientMetadata.DefaultClientMetadata(
                 "rack", "client", InetAddress.getLoopbackAddress(), KafkaPrincipal.ANONYMOUS, "PLAINTEXT");
         var id = new TopicIdPartition(Uuid.ZERO_UUID, PARTITION);
-        var waiting = broker.replicas
-                .fetches()
-                .fetch(
-                        new FetchParams(
-                                (short) 15,
-                                CONSUMER,
-                                -1,
-                                FOREVER_MS,
-                                1,
-                                1 << 20,
-                                FetchIsolation.HIGH_WATERMARK,
-                                Optional.of(client)),
-                        Map.of(id, new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1 << 20, Optional.of(1))));
+        var waiting = TestFetches.fetch(
+                broker,
+                new FetchParams(
+                        (short) 15,
+                        CONSUMER,
+                        -1,
+                        FOREVER_MS,
+                        1,
+                        1 << 20,
+                        FetchIsolation.HIGH_WATERMARK,
+                        Optional.of(client)),
+                Map.of(id, new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1 << 20, Optional.of(1))));
         assertThat(waiting).isNotDone();
 
         broker.lead(2, 1, 2);

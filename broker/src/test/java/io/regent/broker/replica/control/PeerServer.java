@@ -6,7 +6,6 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestServer;
 import io.regent.broker.network.TestServer;
 import io.regent.broker.replica.serving.OffsetQueries;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +29,6 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.FetchParams;
-import org.apache.kafka.storage.internals.log.FetchPartitionData;
 
 /** Serves a test broker's replicas to its followers over a real socket, without fetch sessions. */
 public final class PeerServer implements AutoCloseable {
@@ -88,27 +86,13 @@ public final class PeerServer implements AutoCloseable {
         Map<TopicIdPartition, FetchRequest.PartitionData> wanted =
                 body.fetchData(broker.metadata.current().namesById());
         wanted.keySet().stream().findFirst().ifPresent(first -> namedFirst.add(first.topicPartition()));
-        broker.replicas.fetches().fetch(params, wanted).whenComplete((data, failure) -> {
+        TestFetches.fetch(broker, params, body).whenComplete((data, failure) -> {
             if (failure == null) {
-                request.reply(response(data));
+                request.reply(new FetchResponse(new FetchResponseData().setResponses(data)));
             } else {
                 request.fail(failure);
             }
         });
-    }
-
-    private static FetchResponse response(Map<TopicIdPartition, FetchPartitionData> data) {
-        LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData> all = new LinkedHashMap<>();
-        data.forEach((partition, read) -> all.put(
-                partition,
-                new FetchResponseData.PartitionData()
-                        .setPartitionIndex(partition.partition())
-                        .setErrorCode(read.error.code())
-                        .setHighWatermark(read.highWatermark)
-                        .setLogStartOffset(read.logStartOffset)
-                        .setRecords(read.records)
-                        .setDivergingEpoch(read.divergingEpoch.orElse(new FetchResponseData.EpochEndOffset()))));
-        return FetchResponse.of(Errors.NONE, 0, 0, all);
     }
 
     private void listOffsets(Request request) {

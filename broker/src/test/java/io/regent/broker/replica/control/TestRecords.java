@@ -109,7 +109,7 @@ public final class TestRecords {
                         1 << 20,
                         wanted.leaderEpoch,
                         wanted.lastFetchedEpoch));
-        return broker.replicas.fetches().fetch(params, all).thenApply(data -> data.get(id));
+        return TestFetches.fetch(broker, params, all).thenApply(data -> data.get(id));
     }
 
     /** A follower's fetch that does not wait. */

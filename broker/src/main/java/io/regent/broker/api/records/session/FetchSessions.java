@@ -2,14 +2,13 @@ package io.regent.broker.api.records.session;
 
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.api.records.session.FetchSession.Usage;
-import java.util.List;
-import java.util.Map;
+import io.regent.broker.replica.serving.FetchSet;
+import io.regent.broker.replica.serving.Fetches;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -35,6 +34,9 @@ public final class FetchSessions implements AutoCloseable {
     /** Guarded by this object's lock, which every fetch needs: work on a session's partitions is done outside it. */
     private final SessionCache cache;
 
+    /** Sessions that have left the cache. The next request closes them while it holds no lock, since one may be reading a disk. */
+    private final Queue<FetchSession> ended = new ConcurrentLinkedQueue<>();
+
     public FetchSessions(int maxSessions, Time time) {
         this(maxSessions, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP, time);
     }
@@ -42,65 +44,81 @@ public final class FetchSessions implements AutoCloseable {
     FetchSessions(int maxSessions, long maxBytes, Time time) {
         this.time = time;
         Meter evictions = metrics.newMeter(EVICTIONS_METRIC, "evictions", TimeUnit.SECONDS);
-        this.cache = new SessionCache(maxSessions, maxBytes, evictions::mark);
+        this.cache = new SessionCache(maxSessions, maxBytes, evicted -> {
+            evictions.mark();
+            ended.add(evicted);
+        });
         metrics.newGauge(SESSIONS_METRIC, this::size);
         metrics.newGauge(PARTITIONS_METRIC, this::cachedPartitions);
     }
 
-    /** Combines a request with its session; the session, if any, moves to its next epoch. */
-    public FetchContext context(FetchRequest request, SessionOwner sender, Map<Uuid, String> namesById) {
-        Map<TopicIdPartition, FetchRequest.PartitionData> requested = request.fetchData(namesById);
+    /**
+     * Combines a request with its session; the session, if any, moves to its next epoch.
+     *
+     * @param fetches makes the set of partitions for a full request
+     */
+    public FetchContext context(FetchRequest request, SessionOwner sender, Fetches fetches) {
         FetchMetadata metadata = request.metadata();
-        boolean usesTopicIds = request.version() >= 13;
-        if (!metadata.isFull()) {
-            return incremental(
-                    metadata, sender, requested, request.forgottenTopics(namesById), usesTopicIds, namesById);
+        try {
+            if (!metadata.isFull()) {
+                return incremental(request, sender, fetches);
+            }
+            if (metadata.sessionId() != FetchMetadata.INVALID_SESSION_ID) {
+                remove(metadata.sessionId(), sender);
+            }
+            return full(request, sender, fetches, metadata.epoch() != FetchMetadata.FINAL_EPOCH);
+        } finally {
+            closeEnded();
         }
-        remove(metadata.sessionId(), sender);
-        return metadata.epoch() == FetchMetadata.FINAL_EPOCH
-                ? new FetchContext.Sessionless(requested)
-                : new FetchContext.Full(this, requested, usesTopicIds, sender);
     }
 
-    private FetchContext incremental(
-            FetchMetadata metadata,
-            SessionOwner sender,
-            Map<TopicIdPartition, FetchRequest.PartitionData> requested,
-            List<TopicIdPartition> forgotten,
-            boolean usesTopicIds,
-            Map<Uuid, String> namesById) {
-        FetchSession session = find(metadata.sessionId(), sender).orElse(null);
+    private FetchContext full(FetchRequest request, SessionOwner sender, Fetches fetches, boolean wantsSession) {
+        FetchSet partitions = fetches.newSet();
+        partitions.update(request);
+        return new FetchContext.Full(partitions, () -> {
+            boolean opens = wantsSession && partitions.size() > 0;
+            return opens ? open(partitions, sender, usesTopicIds(request)) : FetchMetadata.INVALID_SESSION_ID;
+        });
+    }
+
+    private static boolean usesTopicIds(FetchRequest request) {
+        return request.version() >= 13;
+    }
+
+    private FetchContext incremental(FetchRequest request, SessionOwner sender, Fetches fetches) {
+        FetchSession session = find(request.data().sessionId(), sender).orElse(null);
         if (session == null) {
             return new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
         }
-        if (session.usesTopicIds != usesTopicIds) {
+        if (session.usesTopicIds != usesTopicIds(request)) {
             return new FetchContext.Refused(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
         }
-        Optional<Usage> usage = session.update(metadata.epoch(), requested, forgotten, time.hiResClockMs());
+        Optional<Usage> usage = session.update(request, time.hiResClockMs());
         if (usage.isEmpty()) {
             return new FetchContext.Refused(Errors.INVALID_FETCH_SESSION_EPOCH);
         }
         if (usage.get().partitions() == 0) {
             remove(session.id, sender);
-            return new FetchContext.Sessionless(requested);
+            return full(request, sender, fetches, false);
         }
-        return keep(session, usage.get())
-                ? new FetchContext.Incremental(session, metadata.epoch(), namesById)
-                : new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
+        if (keep(session, usage.get())) {
+            return new FetchContext.Incremental(session, request.data().sessionEpoch());
+        }
+        session.partitions.close();
+        return new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
 
-    /** Opens a session for a full fetch. @return its id, or the invalid id if the cache has no room */
-    int open(FetchContext.Full fetch, Map<TopicIdPartition, FetchResponseData.PartitionData> fetchedData) {
-        Optional<FetchSession> session = fetchedData.isEmpty()
-                ? Optional.empty()
-                : add(fetch, FetchSession.usageOf(fetchedData.keySet(), time.hiResClockMs()));
-        session.ifPresent(added -> added.open(fetch.requested(), fetchedData));
-        return session.map(added -> added.id).orElse(FetchMetadata.INVALID_SESSION_ID);
+    /** @return the new session's id, or the invalid id if the cache has no room */
+    private synchronized int open(FetchSet partitions, SessionOwner owner, boolean usesTopicIds) {
+        long nowMs = time.hiResClockMs();
+        FetchSession session = new FetchSession(newId(), owner, usesTopicIds, nowMs, partitions);
+        return cache.put(session, Usage.of(partitions, nowMs)) ? session.id : FetchMetadata.INVALID_SESSION_ID;
     }
 
-    private synchronized Optional<FetchSession> add(FetchContext.Full fetch, Usage usage) {
-        FetchSession session = new FetchSession(newId(), fetch.owner(), fetch.usesTopicIds(), usage.lastUsedMs());
-        return cache.put(session, usage) ? Optional.of(session) : Optional.empty();
+    private void closeEnded() {
+        for (FetchSession session = ended.poll(); session != null; session = ended.poll()) {
+            session.partitions.close();
+        }
     }
 
     private int newId() {
@@ -121,9 +139,10 @@ public final class FetchSessions implements AutoCloseable {
     }
 
     private synchronized void remove(int sessionId, SessionOwner sender) {
-        if (find(sessionId, sender).isPresent()) {
+        find(sessionId, sender).ifPresent(session -> {
             cache.remove(sessionId);
-        }
+            ended.add(session);
+        });
     }
 
     private synchronized int size() {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Holds fetch sessions within a number of slots and an amount of memory, and decides which are evicted.
@@ -29,7 +30,7 @@ final class SessionCache {
 
     private final int maxSessions;
     private final long maxBytes;
-    private final Runnable onEviction;
+    private final Consumer<FetchSession> onEviction;
 
     /** Least recently used first. */
     private final SequencedMap<Integer, FetchSession> sessions = new LinkedHashMap<>();
@@ -39,7 +40,7 @@ final class SessionCache {
     private long partitions;
     private long bytes;
 
-    SessionCache(int maxSessions, long maxBytes, Runnable onEviction) {
+    SessionCache(int maxSessions, long maxBytes, Consumer<FetchSession> onEviction) {
         this.maxSessions = maxSessions;
         this.maxBytes = maxBytes;
         this.onEviction = onEviction;
@@ -63,6 +64,11 @@ final class SessionCache {
      * @return false if there is no room: the session is not in the cache then
      */
     boolean put(FetchSession session, Usage usage) {
+        if (sessions.containsKey(session.id) && changesOnlyTime(session, usage)) {
+            session.setUsage(usage);
+            sessions.putLast(session.id, session);
+            return true;
+        }
         remove(session.id);
         session.setUsage(usage);
         if (usage.bytes() > maxBytes || !makeRoomFor(session)) {
@@ -71,7 +77,7 @@ final class SessionCache {
         sessions.put(session.id, session);
         partitions += usage.partitions();
         bytes += usage.bytes();
-        boolean isProtected = usage.lastUsedMs() - session.creationMs <= EVICTION_MS;
+        boolean isProtected = isProtected(session, usage);
         if (!isProtected && !session.privileged) {
             evictableByConsumers.add(session);
         }
@@ -79,6 +85,17 @@ final class SessionCache {
             evictableByFollowers.add(session);
         }
         return true;
+    }
+
+    private static boolean changesOnlyTime(FetchSession session, Usage next) {
+        Usage last = session.usage();
+        return last.partitions() == next.partitions()
+                && last.bytes() == next.bytes()
+                && isProtected(session, last) == isProtected(session, next);
+    }
+
+    private static boolean isProtected(FetchSession session, Usage usage) {
+        return usage.lastUsedMs() - session.creationMs <= EVICTION_MS;
     }
 
     void remove(int id) {
@@ -133,6 +150,6 @@ final class SessionCache {
 
     private void evict(FetchSession session) {
         remove(session.id);
-        onEviction.run();
+        onEviction.accept(session);
     }
 }

@@ -1,38 +1,45 @@
 package io.regent.broker.api.records.session;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.FakeTime;
-import java.util.ArrayList;
+import io.regent.broker.replica.control.TestBroker;
+import io.regent.broker.replica.control.TestFetches;
+import io.regent.broker.replica.control.TestRecords;
+import io.regent.broker.replica.serving.AppendRequest;
+import io.regent.broker.replica.serving.FetchSet;
+import io.regent.broker.replica.serving.FetchWait;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.storage.internals.log.FetchIsolation;
+import org.apache.kafka.storage.internals.log.FetchParams;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class FetchSessionsTest {
     private static final short WITH_IDS = 15;
     private static final short WITHOUT_IDS = 12;
     private static final Uuid ORDERS = Uuid.randomUuid();
-    private static final Map<Uuid, String> NAMES = Map.of(ORDERS, "orders");
-    private static final MemoryRecords RECORDS =
-            MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("value".getBytes(UTF_8)));
-
     private static final int MAX_PARTITIONS = 6;
+    private static final FetchParams PARAMS =
+            new FetchParams(WITH_IDS, -1, -1, 60_000, 1, 1 << 20, FetchIsolation.HIGH_WATERMARK, Optional.empty());
 
     private long wallClockJumpMs;
     private final FakeTime time = new FakeTime(1_000_000) {
@@ -41,24 +48,80 @@ class FetchSessionsTest {
             return super.milliseconds() + wallClockJumpMs;
         }
     };
-    private final FetchSessions sessions = new FetchSessions(2, MAX_PARTITIONS * FetchSession.PARTITION_BYTES, time);
+    private final FetchSessions sessions =
+            new FetchSessions(2, MAX_PARTITIONS * FetchSet.PARTITION_BYTES + 2 * FetchSet.TOPIC_BYTES, time);
+
+    @TempDir
+    Path directory;
+
+    private TestBroker broker;
+
+    @BeforeEach
+    void start() {
+        broker = new TestBroker(1, directory);
+        broker.topicIds.put("orders", ORDERS);
+        announce("orders");
+        for (int partition = 0; partition < 3; partition++) {
+            lead(partition);
+        }
+    }
 
     @AfterEach
-    void close() {
+    void close() throws Exception {
         sessions.close();
+        broker.close();
     }
 
     @Test
-    void anIncrementalFetchReadsAllPartitionsAndReturnsOnlyChanges() {
+    void anIncrementalFetchReturnsOnlyChanges() {
         int id = open(false, 0, 1, 2);
+        append(1);
 
-        FetchContext context = context(request(id, 1, false), NAMES);
-        List<Integer> askedFor = partitionsOf(context);
-        FetchResponse response = context.respond(answers(context, 1));
+        FetchResponse response = serve(request(id, 1, false));
 
-        assertThat(askedFor).containsExactly(0, 1, 2);
         assertThat(partitionsOf(response)).containsExactly(1);
         assertThat(response.sessionId()).isEqualTo(id);
+    }
+
+    @Test
+    void aThrottledResponseLeavesItsNewsForTheNext() {
+        int id = open(false, 0, 1);
+        append(1);
+
+        assertThat(partitionsOf(read(request(id, 1, false)).withoutPartitions()))
+                .isEmpty();
+
+        assertThat(partitionsOf(serve(request(id, 2, false)))).containsExactly(1);
+    }
+
+    @Test
+    void aRequestThatALaterOneOvertakesEndsWithAnError() {
+        int id = open(false, 0);
+        FetchContext.Accepted first = read(request(id, 1, false));
+        FetchWait wait = first.partitions().await(PARAMS, Runnable::run, ended -> {});
+
+        serve(request(id, 2, false));
+
+        assertThat(wait.hasEnded()).isTrue();
+        assertThat(first.withoutPartitions().error()).isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH);
+    }
+
+    @Test
+    void subscriptionsEndWithForgettingEvictionAndClosing() {
+        int id = open(false, 0, 1);
+        int other = open(false, 0, 1, 2);
+        serve(request(FetchMetadata.INVALID_SESSION_ID, FetchMetadata.FINAL_EPOCH, false, 0));
+        assertThat(subscribers()).containsExactly(2, 2, 1);
+
+        serve(forgetting(id, 1, 0));
+        assertThat(subscribers()).containsExactly(1, 2, 1);
+
+        int follower = open(true, 0);
+        serve(request(other, FetchMetadata.FINAL_EPOCH, false));
+        assertThat(subscribers()).containsExactly(1, 0, 0);
+
+        serve(request(follower, FetchMetadata.FINAL_EPOCH, true));
+        assertThat(subscribers()).containsExactly(0, 0, 0);
     }
 
     @Test
@@ -68,44 +131,45 @@ class FetchSessionsTest {
 
         for (SessionOwner stranger :
                 List.of(new SessionOwner(other, true), new SessionOwner(KafkaPrincipal.ANONYMOUS, false))) {
-            assertThat(sessions.context(request(id, 1, true), stranger, NAMES))
+            assertThat(sessions.context(request(id, 1, true), stranger, broker.replicas.fetches()))
                     .isEqualTo(new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND));
-            sessions.context(request(id, FetchMetadata.FINAL_EPOCH, true), stranger, NAMES);
+            sessions.context(request(id, FetchMetadata.FINAL_EPOCH, true), stranger, broker.replicas.fetches());
         }
 
-        assertThat(partitionsOf(context(request(id, 1, true), NAMES))).containsExactly(0);
+        assertThat(refusal(request(id, 1, true))).isEqualTo(Errors.NONE);
     }
 
     @Test
     void aPartitionWithRecordsIsServedLastTheNextTime() {
         int id = open(false, 0, 1, 2);
-        FetchContext first = context(request(id, 1, false), NAMES);
-        first.respond(answers(first, 0));
+        append(0);
+        serve(request(id, 1, false));
+        append(2);
+        append(1);
 
-        FetchContext second = context(request(id, 2, false), NAMES);
-
-        assertThat(partitionsOf(second)).containsExactly(1, 2, 0);
+        assertThat(partitionsOf(serve(request(id, 2, false)))).containsExactly(1, 2, 0);
     }
 
     @Test
     void anErrorIsRepeatedUntilItIsGoneAndThenItsEndIsSent() {
-        int id = open(false, 0);
-        assertThat(respond(id, 1, Errors.NOT_LEADER_OR_FOLLOWER)).containsExactly(0);
-        assertThat(respond(id, 2, Errors.NOT_LEADER_OR_FOLLOWER)).containsExactly(0);
-        assertThat(respond(id, 3, Errors.NONE)).containsExactly(0);
-        assertThat(respond(id, 4, Errors.NONE)).isEmpty();
+        int id = open(false, 3);
+
+        assertThat(partitionsOf(serve(request(id, 1, false)))).containsExactly(3);
+        assertThat(partitionsOf(serve(request(id, 2, false)))).containsExactly(3);
+        lead(3);
+        assertThat(serve(request(id, 3, false)).errorCounts())
+                .containsOnlyKeys(Errors.NONE)
+                .containsValue(2);
+        assertThat(partitionsOf(serve(request(id, 4, false)))).isEmpty();
     }
 
     @Test
     void partitionsAreAddedAndForgotten() {
         int id = open(false, 0, 1);
+        append(0);
+        append(1);
 
-        FetchRequest change = FetchRequest.Builder.forConsumer(WITH_IDS, 0, 1, requested(5))
-                .metadata(new FetchMetadata(id, 1))
-                .removed(List.of(partition(0)))
-                .build(WITH_IDS);
-
-        assertThat(partitionsOf(context(change, NAMES))).containsExactly(1, 5);
+        assertThat(partitionsOf(serve(forgetting(id, 1, 0, 5)))).containsExactly(1, 5);
     }
 
     @Test
@@ -124,22 +188,28 @@ class FetchSessionsTest {
     void aFinalFetchClosesTheSession() {
         int id = open(false, 0);
 
-        context(request(id, FetchMetadata.FINAL_EPOCH, false, 0), NAMES);
+        serve(request(id, FetchMetadata.FINAL_EPOCH, false, 0));
 
         assertThat(refusal(request(id, 1, false))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
 
     @Test
     void aTopicIdIsResolvedOnceItsNameIsKnown() {
-        FetchContext first = context(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0), Map.of());
-        List<String> names = new ArrayList<>();
-        first.forEach((partition, requested) -> names.add(partition.topic()));
-        int id = first.respond(answers(first)).sessionId();
+        Uuid later = Uuid.randomUuid();
+        FetchRequest first = request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0);
+        first.data().topics().getFirst().setTopicId(later);
+        FetchResponse unknown = serve(first);
+        assertThat(unknown.errorCounts()).containsKey(Errors.UNKNOWN_TOPIC_ID);
 
-        FetchContext second = context(request(id, 1, false), NAMES);
-        second.forEach((partition, requested) -> names.add(partition.topic()));
+        broker.topicIds.put("later", later);
+        announce("later");
 
-        assertThat(names).containsExactly(null, "orders");
+        assertThat(serve(request(unknown.sessionId(), 1, false))
+                        .data()
+                        .responses()
+                        .getFirst()
+                        .topic())
+                .isEqualTo("later");
     }
 
     @Test
@@ -190,8 +260,7 @@ class FetchSessionsTest {
     void aConsumerWhosePartitionsDoNotFitIsServedWithoutASession() {
         open(false, 0, 1, 2, 3);
 
-        FetchContext context = context(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0, 1, 2), NAMES);
-        FetchResponse response = context.respond(answers(context, 1));
+        FetchResponse response = serve(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0, 1, 2));
 
         assertThat(response.error()).isEqualTo(Errors.NONE);
         assertThat(response.sessionId()).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
@@ -222,31 +291,71 @@ class FetchSessionsTest {
     @Test
     void aLongTopicNameCountsAsMemory() {
         var requested = Map.of(
-                new TopicPartition("x".repeat(MAX_PARTITIONS * FetchSession.PARTITION_BYTES), 0),
+                new TopicPartition("x".repeat(MAX_PARTITIONS * (FetchSet.PARTITION_BYTES + FetchSet.TOPIC_BYTES)), 0),
                 new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1000, Optional.empty()));
-        FetchContext context = context(
-                FetchRequest.Builder.forConsumer(WITHOUT_IDS, 0, 1, requested)
-                        .metadata(FetchMetadata.INITIAL)
-                        .build(WITHOUT_IDS),
-                NAMES);
+        FetchRequest request = FetchRequest.Builder.forConsumer(WITHOUT_IDS, 0, 1, requested)
+                .metadata(FetchMetadata.INITIAL)
+                .build(WITHOUT_IDS);
 
-        assertThat(context.respond(answers(context)).sessionId()).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
+        assertThat(serve(request).sessionId()).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
+    }
+
+    private void announce(String topic) {
+        broker.announce(
+                List.of(new Node(1, "127.0.0.1", 1)),
+                new UpdateMetadataPartitionState().setTopicName(topic).setLeader(1));
+    }
+
+    private void lead(int partition) {
+        broker.leaderAndIsr(TestBroker.state(1, 0, 0, List.of(1)).setPartitionIndex(partition));
+    }
+
+    private void append(int partition) {
+        broker.replicas
+                .appends()
+                .append(AppendRequest.ofClient(
+                        (short) 1,
+                        60_000,
+                        false,
+                        Map.of(partition(partition).topicPartition(), TestRecords.batch("a"))))
+                .join();
+    }
+
+    private List<Integer> subscribers() {
+        return Stream.of(0, 1, 2)
+                .map(number -> broker.replicas
+                        .fetches()
+                        .watchers()
+                        .subscribers(partition(number).topicPartition()))
+                .toList();
     }
 
     private int open(boolean follower, int... partitions) {
-        FetchContext context = context(request(FetchMetadata.INVALID_SESSION_ID, 0, follower, partitions), NAMES);
-        return context.respond(answers(context)).sessionId();
-    }
-
-    private List<Integer> respond(int id, int epoch, Errors error) {
-        FetchContext context = context(request(id, epoch, false), NAMES);
-        Map<TopicIdPartition, FetchResponseData.PartitionData> answers = answers(context);
-        answers.values().forEach(answer -> answer.setErrorCode(error.code()));
-        return partitionsOf(context.respond(answers));
+        return serve(request(FetchMetadata.INVALID_SESSION_ID, 0, follower, partitions))
+                .sessionId();
     }
 
     private Errors refusal(FetchRequest request) {
-        return context(request, NAMES).respond(Map.of()).error();
+        return context(request) instanceof FetchContext.Refused refused
+                ? refused.response().error()
+                : Errors.NONE;
+    }
+
+    private FetchContext.Accepted read(FetchRequest request) {
+        FetchContext.Accepted context = (FetchContext.Accepted) context(request);
+        context.partitions().read(PARAMS, TestFetches.ALL);
+        return context;
+    }
+
+    private FetchResponse serve(FetchRequest request) {
+        return read(request).respond(PARAMS);
+    }
+
+    private static FetchRequest forgetting(int id, int epoch, int forgotten, int... added) {
+        return FetchRequest.Builder.forConsumer(WITH_IDS, 0, 1, requested(added))
+                .metadata(new FetchMetadata(id, epoch))
+                .removed(List.of(partition(forgotten)))
+                .build(WITH_IDS);
     }
 
     private static FetchRequest request(int id, int epoch, boolean follower, int... partitions) {
@@ -270,31 +379,6 @@ class FetchSessionsTest {
         return new TopicIdPartition(ORDERS, number, "orders");
     }
 
-    /** Nothing new for all partitions but {@code withRecords}. */
-    private static Map<TopicIdPartition, FetchResponseData.PartitionData> answers(
-            FetchContext context, int... withRecords) {
-        Map<TopicIdPartition, FetchResponseData.PartitionData> answers = new LinkedHashMap<>();
-        context.forEach((partition, requested) -> {
-            FetchResponseData.PartitionData answer = new FetchResponseData.PartitionData()
-                    .setPartitionIndex(partition.partition())
-                    .setHighWatermark(10)
-                    .setLogStartOffset(0);
-            for (int number : withRecords) {
-                if (number == partition.partition()) {
-                    answer.setRecords(RECORDS);
-                }
-            }
-            answers.put(partition, answer);
-        });
-        return answers;
-    }
-
-    private static List<Integer> partitionsOf(FetchContext context) {
-        List<Integer> numbers = new ArrayList<>();
-        context.forEach((partition, requested) -> numbers.add(partition.partition()));
-        return numbers;
-    }
-
     private static List<Integer> partitionsOf(FetchResponse response) {
         return response.data().responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
@@ -302,7 +386,10 @@ class FetchSessionsTest {
                 .toList();
     }
 
-    private FetchContext context(FetchRequest request, Map<Uuid, String> names) {
-        return sessions.context(request, new SessionOwner(KafkaPrincipal.ANONYMOUS, request.isFromFollower()), names);
+    private FetchContext context(FetchRequest request) {
+        return sessions.context(
+                request,
+                new SessionOwner(KafkaPrincipal.ANONYMOUS, request.isFromFollower()),
+                broker.replicas.fetches());
     }
 }

@@ -20,7 +20,7 @@ class SessionCacheTest {
 
     @Test
     void noSessionIsEvictedForOneThatStillWouldNotFit() {
-        SessionCache cache = new SessionCache(10, 10, () -> evictions++);
+        SessionCache cache = new SessionCache(10, 10, evicted -> evictions++);
         cache.put(session(true, 0), usage(8, 0));
         cache.put(session(false, 0), usage(2, 0));
 
@@ -32,7 +32,7 @@ class SessionCacheTest {
 
     /** How often a full cache inspects a session for newcomers that are refused, larger, followers, or very late. */
     private long costOfRequests(int slots) {
-        SessionCache cache = new SessionCache(slots, Long.MAX_VALUE, () -> evictions++);
+        SessionCache cache = new SessionCache(slots, Long.MAX_VALUE, evicted -> evictions++);
         for (int i = 0; i < slots; i++) {
             cache.put(session(false, 0), usage(1, LATER_MS));
         }
@@ -55,7 +55,8 @@ class SessionCacheTest {
     }
 
     private FetchSession session(boolean follower, long creationMs) {
-        return new FetchSession(++lastId, new SessionOwner(KafkaPrincipal.ANONYMOUS, follower), true, creationMs) {
+        return new FetchSession(
+                ++lastId, new SessionOwner(KafkaPrincipal.ANONYMOUS, follower), true, creationMs, null) {
             @Override
             Usage usage() {
                 inspections++;

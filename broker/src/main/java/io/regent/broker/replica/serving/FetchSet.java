@@ -1,0 +1,392 @@
+package io.regent.broker.replica.serving;
+
+import io.regent.broker.replica.IdleSpell;
+import io.regent.broker.replica.PartitionContext;
+import io.regent.broker.replica.PartitionReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.storage.internals.log.FetchIsolation;
+import org.apache.kafka.storage.internals.log.FetchParams;
+
+/**
+ * The partitions that one client fetches: those of its session, or of a single request. A request costs as much as has changed, since
+ * only due slots are read.
+ *
+ * <p>A slot is due when a request names it or its partition reports a change. It stays due while it has an error, unread records or
+ * unsent news, and while its follower is outside the ISR.
+ *
+ * <p>A request calls {@link #update} and {@link #read}; if that finds too little, {@link #await} and later {@link #readAgain}; and in the
+ * end {@link #send} or {@link #discard}. The caller holds this object's monitor, from each read until the step after it.
+ */
+public final class FetchSet {
+
+    /** Heap of one partition: its slot, its request, its view of the log and its subscription. */
+    public static final int PARTITION_BYTES = 400;
+
+    /** Heap of one topic, without its name. */
+    public static final int TOPIC_BYTES = 200;
+
+    /** How often all slots are read, for what no partition reports, such as another choice of a replica selector. */
+    static final long SWEEP_INTERVAL_MS = 30_000;
+
+    /** Identifies a topic by id if the client uses ids, even if the name is known; else by name. */
+    private record Key(Uuid id, String name) {
+
+        static Key of(Uuid id, String name) {
+            return new Key(id, id.equals(Uuid.ZERO_UUID) ? name : null);
+        }
+
+        /** A name counts since the client chooses it, also for a topic that does not exist. */
+        int heldBytes() {
+            return TOPIC_BYTES + (name == null ? 0 : name.length());
+        }
+    }
+
+    static final class Topic {
+        final Uuid id;
+        final Map<Integer, FetchSlot> slots = new HashMap<>();
+
+        /** Null while this broker does not know the id. */
+        String name;
+
+        boolean denied;
+
+        Topic(Uuid id, String name) {
+            this.id = id;
+            this.name = name;
+        }
+    }
+
+    /** What a session's requests must agree in for an earlier read to remain valid. */
+    private record Basis(int replicaId, long replicaEpoch, FetchIsolation isolation, long metadataUpdates) {}
+
+    private final Fetches fetches;
+    private final PartitionContext context;
+    private final Map<Key, Topic> topics = new HashMap<>();
+    private final DueSlots due = new DueSlots();
+    private final AtomicLong lastRequestMs = new AtomicLong();
+    private int size;
+    private int subscriptions;
+    private long heldBytes;
+    private long nextRank;
+    private Basis basis;
+    private long sweptMs;
+    private boolean closed;
+
+    FetchSet(Fetches fetches) {
+        this.fetches = fetches;
+        this.context = fetches.context;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** About how much heap it takes. */
+    public long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Adds or changes the partitions that a request names. The wait of an earlier request ends. */
+    public void update(FetchRequest request) {
+        endWait();
+        boolean byId = request.version() >= 13;
+        for (FetchRequestData.FetchTopic named : request.data().topics()) {
+            if (!named.partitions().isEmpty()) {
+                Topic topic = topic(Key.of(byId ? named.topicId() : Uuid.ZERO_UUID, byId ? null : named.topic()));
+                for (FetchRequestData.FetchPartition partition : named.partitions()) {
+                    put(topic, partition);
+                }
+            }
+        }
+    }
+
+    private Topic topic(Key key) {
+        Topic topic = topics.get(key);
+        if (topic == null) {
+            topic = new Topic(key.id, key.name == null ? nameOf(key.id) : key.name);
+            topics.put(key, topic);
+            heldBytes += key.heldBytes();
+        }
+        return topic;
+    }
+
+    private String nameOf(Uuid id) {
+        return context.metadata().current().namesById().get(id);
+    }
+
+    private void put(Topic topic, FetchRequestData.FetchPartition named) {
+        FetchSlot slot = topic.slots.get(named.partition());
+        if (slot == null) {
+            slot = new FetchSlot(due, topic, new TopicIdPartition(topic.id, named.partition(), topic.name), nextRank++);
+            topic.slots.put(named.partition(), slot);
+            size++;
+            heldBytes += PARTITION_BYTES;
+        }
+        slot.wanted = new FetchRequest.PartitionData(
+                topic.id,
+                named.fetchOffset(),
+                named.logStartOffset(),
+                named.partitionMaxBytes(),
+                epoch(named.currentLeaderEpoch()),
+                epoch(named.lastFetchedEpoch()));
+        due.mark(slot);
+    }
+
+    private static Optional<Integer> epoch(int value) {
+        return value < 0 ? Optional.empty() : Optional.of(value);
+    }
+
+    /** Removes the partitions that an incremental request forgets. */
+    public void forget(FetchRequest request) {
+        boolean byId = request.version() >= 13;
+        int before = size;
+        for (FetchRequestData.ForgottenTopic named : request.data().forgottenTopicsData()) {
+            Key key = Key.of(byId ? named.topicId() : Uuid.ZERO_UUID, byId ? null : named.topic());
+            Topic topic = topics.get(key);
+            if (topic != null) {
+                named.partitions().forEach(partition -> drop(topic.slots.remove(partition)));
+                if (topic.slots.isEmpty()) {
+                    topics.remove(key);
+                    heldBytes -= key.heldBytes();
+                }
+            }
+        }
+        if (size < before) {
+            due.removeIf(FetchSlot::isDropped);
+        }
+    }
+
+    private void drop(FetchSlot slot) {
+        if (slot != null) {
+            unsubscribe(slot);
+            slot.drop();
+            size--;
+            heldBytes -= PARTITION_BYTES;
+        }
+    }
+
+    private void unsubscribe(FetchSlot slot) {
+        subscriptions -= slot.unsubscribe(fetches.watchers()) ? 1 : 0;
+    }
+
+    /** Who may read what, for one request. */
+    public interface Admission {
+
+        /** False saves the look at each topic. It must be the same for all requests of a set. */
+        boolean isRestricted();
+
+        /** @param topics may contain null, for an unknown topic id */
+        Predicate<String> readable(Set<String> topics);
+
+        boolean exists(TopicPartition partition);
+    }
+
+    /**
+     * The first read of a request. For a follower it also shows the leader how far that has come.
+     *
+     * @return whether to respond now, rather than wait
+     */
+    public boolean read(FetchParams params, Admission admission) {
+        long nowMs = context.time().milliseconds();
+        Basis present = new Basis(params.replicaId, params.replicaEpoch, params.isolation, fetches.metadataUpdates());
+        if (!present.equals(basis) || nowMs - sweptMs >= SWEEP_INTERVAL_MS) {
+            basis = present;
+            sweptMs = nowMs;
+            topics.values().forEach(this::sweep);
+        }
+        if (admission.isRestricted()) {
+            authorize(admission);
+        }
+        boolean done = readDue(params, admission, nowMs);
+        lastRequestMs.set(nowMs);
+        return done || params.maxWaitMs <= 0 || subscriptions == 0;
+    }
+
+    private void sweep(Topic topic) {
+        if (topic.name == null) {
+            topic.name = nameOf(topic.id);
+            topic.slots.forEach((index, slot) -> slot.id = new TopicIdPartition(topic.id, index, topic.name));
+        }
+        topic.slots.values().forEach(due::mark);
+    }
+
+    private void authorize(Admission admission) {
+        Set<String> names = HashSet.newHashSet(topics.size());
+        topics.values().forEach(topic -> names.add(topic.name));
+        Predicate<String> readable = admission.readable(names);
+        for (Topic topic : topics.values()) {
+            boolean denied = !readable.test(topic.name);
+            if (denied != topic.denied) {
+                topic.denied = denied;
+                topic.slots.values().forEach(due::mark);
+            }
+        }
+    }
+
+    /** The read after a wait. */
+    public void readAgain(FetchParams params) {
+        due.waiting = null;
+        readDue(params, null, context.time().milliseconds());
+    }
+
+    /**
+     * Reads in fair order until {@code params.maxBytes} are reached. From Fetch version 3 on, the first partition with data gives at
+     * least one whole batch.
+     *
+     * @param admission null after a wait
+     */
+    private boolean readDue(FetchParams params, Admission admission, long nowMs) {
+        long bytes = 0;
+        boolean urgent = false;
+        for (FetchSlot slot : due.collect()) {
+            IdleSpell idle = admission == null ? null : admit(slot, params, admission);
+            if (slot.refusal != Errors.NONE) {
+                slot.take(FetchReader.refused(slot.id, slot.refusal), params);
+                continue;
+            }
+            FetchRequest.PartitionData wanted = slot.wanted;
+            int maxBytes = (int) Math.max(0, Math.min(wanted.maxBytes, params.maxBytes - bytes));
+            var limits = new PartitionReader.Limits(maxBytes, bytes == 0 && !params.hardMaxBytesLimit());
+            slot.take(fetches.reader.read(params, slot.id, wanted, limits, nowMs, idle), params);
+            bytes += slot.bytes();
+            urgent |= slot.isUrgent();
+        }
+        return urgent || bytes >= params.minBytes;
+    }
+
+    /** Decides whether this request reads the slot. @return the spell that a follower's read may begin, or null */
+    private IdleSpell admit(FetchSlot slot, FetchParams params, Admission admission) {
+        slot.refusal = slot.topic.denied
+                ? Errors.TOPIC_AUTHORIZATION_FAILED
+                : slot.topic.name == null
+                        ? Errors.UNKNOWN_TOPIC_ID
+                        : admission.exists(slot.id.topicPartition()) ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        if (slot.refusal != Errors.NONE) {
+            unsubscribe(slot);
+            return null;
+        }
+        if (!closed && slot.subscribe(fetches.watchers())) {
+            subscriptions++;
+        }
+        context.traffic().fetchRequested(slot.topic.name);
+        IdleSpell idle = params.isFromFollower() ? new IdleSpell(lastRequestMs) : null;
+        slot.replaceIdleSpell(idle);
+        return idle;
+    }
+
+    /**
+     * Waits for more than the last read found. That is not kept, as it takes several times the memory.
+     *
+     * @param respond runs once, on the executor, when the wait has ended
+     */
+    public FetchWait await(FetchParams params, Executor executor, Consumer<FetchWait> respond) {
+        discard();
+        FetchWait wait = new FetchWait(params, context, subscriptions, executor, respond);
+        wait.begin();
+        due.waiting = wait;
+        List<FetchSlot> slots = due.collect();
+        // An executor that responds on this thread changes the list.
+        for (int i = 0; i < slots.size() && !wait.hasEnded(); i++) {
+            slots.get(i).countFor(wait);
+        }
+        return wait;
+    }
+
+    /** The bytes of the records that the last read found. */
+    public long bytesRead() {
+        long bytes = 0;
+        for (FetchSlot slot : due.collected()) {
+            bytes += slot.bytes();
+        }
+        return bytes;
+    }
+
+    /** What was asked of the partitions of the last read. */
+    public Map<TopicIdPartition, FetchRequest.PartitionData> wanted() {
+        Map<TopicIdPartition, FetchRequest.PartitionData> wanted = new HashMap<>();
+        due.collected().forEach(slot -> wanted.put(slot.id, slot.wanted));
+        return wanted;
+    }
+
+    /**
+     * The news of the last read, which count as sent. Refused partitions come last.
+     *
+     * @param rotate whether partitions with records move to the end of the order, so that the others are read first next time
+     */
+    public List<FetchableTopicResponse> send(FetchParams params, boolean rotate) {
+        List<FetchableTopicResponse> response = new ArrayList<>();
+        for (FetchSlot slot : due.collected()) {
+            if (slot.refusal == Errors.NONE && slot.hasNews()) {
+                add(response, slot);
+            }
+            if (slot.bytes() > 0 && rotate) {
+                slot.rank = nextRank++;
+            }
+            if (slot.bytes() > 0 && params.isFromFollower()) {
+                context.throttles().served(slot.partition(), slot.bytes());
+                context.traffic().sentToFollower(slot.bytes(), slot.partition().isAdding(params.replicaId));
+            }
+        }
+        for (FetchSlot slot : due.collected()) {
+            if (slot.refusal != Errors.NONE) {
+                add(response, slot);
+            }
+        }
+        discard();
+        return response;
+    }
+
+    private static void add(List<FetchableTopicResponse> response, FetchSlot slot) {
+        Topic topic = slot.topic;
+        if (response.isEmpty()
+                || !topic.id.equals(response.getLast().topicId())
+                || !Objects.equals(topic.name, response.getLast().topic())) {
+            response.add(new FetchableTopicResponse().setTopic(topic.name).setTopicId(topic.id));
+        }
+        response.getLast().partitions().add(slot.data);
+        slot.markSent();
+    }
+
+    /** Lets go of what the last read found, if there was one. What was not sent stays due. */
+    public void discard() {
+        due.waiting = null;
+        due.removeIf(slot -> {
+            boolean done = slot.data != null && slot.isSettled() && !slot.hasNews();
+            slot.data = null;
+            return done;
+        });
+    }
+
+    private void endWait() {
+        FetchWait wait = due.waiting;
+        if (wait != null) {
+            due.waiting = null;
+            wait.end();
+        }
+    }
+
+    /** Ends the subscriptions, and a wait. A request that is under way still gets its response. Takes the monitor itself. */
+    public synchronized void close() {
+        closed = true;
+        topics.values().forEach(topic -> topic.slots.values().forEach(this::unsubscribe));
+        endWait();
+    }
+}

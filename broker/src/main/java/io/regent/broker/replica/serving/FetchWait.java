@@ -1,0 +1,103 @@
+package io.regent.broker.replica.serving;
+
+import io.regent.broker.replica.PartitionContext;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.server.util.timer.TimerTask;
+import org.apache.kafka.storage.internals.log.FetchParams;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A Fetch that waits for fetch.min.bytes, for an error to report, or for its timeout. Any thread may call it. */
+public final class FetchWait extends TimerTask {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FetchWait.class);
+
+    private final FetchParams params;
+    private final PartitionContext context;
+    private final int partitions;
+    private final Executor executor;
+    private final Consumer<FetchWait> respond;
+
+    /** Null until a partition has bytes that do not end the wait. Guarded by this object's lock, as is their sum. */
+    private Map<FetchSlot, Integer> bytesBySlot;
+
+    private long bytes;
+    private volatile boolean ended;
+
+    FetchWait(
+            FetchParams params,
+            PartitionContext context,
+            int partitions,
+            Executor executor,
+            Consumer<FetchWait> respond) {
+        super(params.maxWaitMs);
+        this.params = params;
+        this.context = context;
+        this.partitions = partitions;
+        this.executor = executor;
+        this.respond = respond;
+    }
+
+    /** Called once, before another thread knows of the wait. */
+    synchronized void begin() {
+        context.operations().fetch().waitBegan(this, partitions);
+    }
+
+    /** Counts what one partition has by now, and ends the wait if that is enough. */
+    void count(FetchSlot slot, LogView view, FetchRequest.PartitionData wanted) {
+        if (ended) {
+            return;
+        }
+        OptionalInt available = view.availableBytes(params, wanted, context.throttles());
+        if (available.isEmpty() || isEnoughWith(slot, available.getAsInt())) {
+            end();
+        }
+    }
+
+    private boolean isEnoughWith(FetchSlot slot, int available) {
+        if (available == 0 || available >= params.minBytes) {
+            return available > 0;
+        }
+        synchronized (this) {
+            if (bytesBySlot == null) {
+                bytesBySlot = new HashMap<>();
+            }
+            // Threads may count one partition in another order than they measured it.
+            int counted = bytesBySlot.getOrDefault(slot, 0);
+            bytes += bytesBySlot.merge(slot, available, Math::max) - counted;
+            return bytes >= params.minBytes;
+        }
+    }
+
+    /** Has the executor respond, however little data there is. Only the first call counts. */
+    public void end() {
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            ended = true;
+        }
+        context.operations().fetch().waitEnded(this, partitions);
+        try {
+            executor.execute(() -> respond.accept(this));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("A fetch gets no response, since its listener has stopped", e);
+        }
+    }
+
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    /** The timeout. */
+    @Override
+    public void run() {
+        end();
+    }
+}

@@ -1,0 +1,78 @@
+package io.regent.broker.replica.serving;
+
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.replica.Partition;
+import io.regent.broker.replica.PartitionReader;
+import io.regent.broker.replica.ReplicationThrottles;
+import java.util.OptionalInt;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.storage.internals.log.FetchIsolation;
+import org.apache.kafka.storage.internals.log.FetchParams;
+import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
+import org.apache.kafka.storage.internals.log.LogReadInfo;
+
+/**
+ * A partition as one read found it. Any thread may compare it with the present state, without a lock.
+ *
+ * @param log the one that was read: a position means nothing in a log that has replaced it
+ * @param position of the fetch offset
+ * @param end the offset up to which this kind of reader could read
+ */
+record LogView(
+        Partition partition,
+        PartitionLog log,
+        int leaderEpoch,
+        FetchIsolation isolation,
+        LogOffsetMetadata position,
+        long highWatermark,
+        long end) {
+
+    static LogView of(
+            Partition partition, PartitionLog log, int leaderEpoch, FetchIsolation isolation, LogReadInfo read) {
+        long end = switch (isolation) {
+            case LOG_END -> read.logEndOffset;
+            case HIGH_WATERMARK -> read.highWatermark;
+            case TXN_COMMITTED -> read.lastStableOffset;
+        };
+        return new LogView(
+                partition, log, leaderEpoch, isolation, read.fetchedData.fetchOffsetMetadata, read.highWatermark, end);
+    }
+
+    /** Whether another read would find something else. */
+    boolean isOutdated() {
+        return isReplaced()
+                || partition.leaderEpoch() != leaderEpoch
+                || log.highWatermark() != highWatermark
+                || (isolation == FetchIsolation.LOG_END && log.logEndOffset() != end)
+                || (isolation == FetchIsolation.TXN_COMMITTED && log.lastStableOffset() != end);
+    }
+
+    /** The replica was removed, or has moved to another directory. */
+    private boolean isReplaced() {
+        return log == null || partition.log().orElse(null) != log;
+    }
+
+    /** The bytes that a read would yield by now; empty if the fetch must complete, whatever its other partitions have. */
+    OptionalInt availableBytes(FetchParams params, FetchRequest.PartitionData wanted, ReplicationThrottles throttles) {
+        try {
+            if (isReplaced()) {
+                return OptionalInt.empty();
+            }
+            if (partition.leaderEpoch() != leaderEpoch || (params.fetchOnlyLeader() && !partition.isLeader())) {
+                new PartitionReader(partition).logFor(wanted.currentLeaderEpoch, params.fetchOnlyLeader());
+            }
+            if (params.isFromFollower() && throttles.holdsBackServing(partition, params.replicaId)) {
+                return OptionalInt.of(0);
+            }
+            LogOffsetMetadata presentEnd = switch (isolation) {
+                case LOG_END -> log.logEndOffsetMetadata();
+                case HIGH_WATERMARK -> log.offsetSnapshot().highWatermark;
+                case TXN_COMMITTED -> log.offsetSnapshot().lastStableOffset;
+            };
+            return FetchCompletion.availableBytes(position, presentEnd, wanted.maxBytes);
+        } catch (RuntimeException e) {
+            // The next read reports the error to the reader. The thread that asks may be a producer's.
+            return OptionalInt.empty();
+        }
+    }
+}

@@ -4,39 +4,29 @@ import com.google.common.base.Throwables;
 import io.regent.broker.time.MonotonicTime;
 import io.regent.controller.transport.Handshake;
 import java.io.IOException;
-import java.net.SocketTimeoutException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.ApiVersions;
-import org.apache.kafka.clients.ClientRequest;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.ManualMetadataUpdater;
-import org.apache.kafka.clients.MetadataRecoveryStrategy;
-import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.network.NetworkReceive;
-import org.apache.kafka.common.network.Selectable;
-import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Time;
-import org.slf4j.Logger;
-import org.slf4j.helpers.NOPLogger;
 
 /**
  * Sends requests to other brokers one at a time and waits for each response, in versions that the other broker
- * supports. It is the only driver of Kafka's {@link NetworkClient}: all other senders are built on it.
+ * supports. All other senders are built on it. A request on a busy connection takes one write, one wait and one read.
  *
  * <p>One thread owns it; any thread may call {@link #wakeup}, so that a wait checks its {@link Interruption}. It keeps
  * one connection per broker and never retries: after a failure the next request connects again. After a failure of
  * TLS or the login, requests fail at once for a back-off.
  */
 public final class BlockingSender implements AutoCloseable {
-    private static final int CONNECTIONS_NEVER_IDLE = -1;
-    private static final int ONE_IN_FLIGHT = 1;
+    /** A connection that was idle for this long is checked before a request, since the broker may have closed it. */
+    private static final long CHECK_AFTER_MS = 2;
 
     /** When to abandon a request, apart from the timeout. */
     @FunctionalInterface
@@ -56,18 +46,48 @@ public final class BlockingSender implements AutoCloseable {
         }
     }
 
-    /** TLS or the login has failed this many times in a row, and is not tried again before {@code retryMs}. */
-    private record Rejection(String message, int count, long retryMs) {}
+    /** What is known of one broker at one address. */
+    private static final class Peer {
+        private final Node node;
 
+        /** Null while there is none. */
+        private BrokerConnection connection;
+
+        private long usedMs;
+
+        /** Attempts to connect that failed in a row, and those of them that failed in TLS or the login. */
+        private int failures;
+
+        private int rejections;
+
+        /** Until then requests fail with {@link #lastFailure}. */
+        private long retryMs;
+
+        private String lastFailure = "";
+
+        Peer(Node node) {
+            this.node = node;
+        }
+
+        boolean isAt(Node other) {
+            return node.port() == other.port() && node.host().equals(other.host());
+        }
+
+        void disconnect() {
+            BrokerConnection former = connection;
+            connection = null;
+            if (former != null) {
+                former.close();
+            }
+        }
+    }
+
+    private final String name;
+    private final OutgoingSecurity security;
+    private final SocketSettings sockets;
     private final Time time;
-    private final int timeoutMs;
-    private final Metrics metrics;
-    private final NetworkClient client;
-
-    /** The last rejection by each broker since a connection to it succeeded. */
-    private final Map<Node, Rejection> rejections = new HashMap<>();
-
-    private boolean closed;
+    private final Waiter waiter;
+    private final Map<Integer, Peer> peers = new HashMap<>();
 
     /**
      * @param name the client id
@@ -78,55 +98,11 @@ public final class BlockingSender implements AutoCloseable {
     }
 
     public BlockingSender(String name, OutgoingSecurity security, int timeoutMs, SocketSettings sockets, Time source) {
+        this.name = name;
+        this.security = security;
+        this.sockets = sockets;
         this.time = new MonotonicTime(source);
-        this.timeoutMs = timeoutMs;
-        this.metrics = new Metrics(time);
-        this.client = newClient(name, security, sockets);
-    }
-
-    /** Every connection from this broker to another one is made by a client from here. */
-    private NetworkClient newClient(String name, OutgoingSecurity security, SocketSettings sockets) {
-        LogContext logContext = new LogContext("[" + name + "] ");
-        Selector selector = new Selector(
-                NetworkReceive.UNLIMITED,
-                CONNECTIONS_NEVER_IDLE,
-                metrics,
-                time,
-                name,
-                Map.of(),
-                false,
-                security.channelBuilder(),
-                logContext);
-        return new NetworkClient(
-                selector,
-                new ManualMetadataUpdater(),
-                name,
-                ONE_IN_FLIGHT,
-                sockets.reconnectBackoffMs(),
-                sockets.reconnectBackoffMs(),
-                Selectable.USE_DEFAULT_BUFFER_SIZE,
-                sockets.receiveBufferBytes(),
-                timeoutMs,
-                sockets.setupTimeoutMs(),
-                sockets.setupTimeoutMaxMs(),
-                time,
-                true,
-                new ApiVersions(),
-                security.isSecured() ? new OnlyWhenDebugging(name) : logContext,
-                MetadataRecoveryStrategy.NONE);
-    }
-
-    /** Kafka's client logs an error for every attempt that is rejected. The callers log the first, with the cause. */
-    private static final class OnlyWhenDebugging extends LogContext {
-        OnlyWhenDebugging(String name) {
-            super("[" + name + "] ");
-        }
-
-        @Override
-        public Logger logger(Class<?> type) {
-            Logger logger = super.logger(type);
-            return logger.isDebugEnabled() ? logger : NOPLogger.NOP_LOGGER;
-        }
+        this.waiter = new Waiter(time, timeoutMs);
     }
 
     /**
@@ -140,110 +116,105 @@ public final class BlockingSender implements AutoCloseable {
     public ClientResponse send(
             Node node, AbstractRequest.Builder<? extends AbstractRequest> request, Interruption interruption)
             throws IOException {
-        long deadlineMs = time.milliseconds() + timeoutMs;
-        connect(node, deadlineMs, interruption);
-        ClientRequest sent =
-                client.newClientRequest(node.idString(), request, time.milliseconds(), true, timeoutMs, null);
-        ClientResponse response = exchange(node, sent, deadlineMs, interruption);
-        if (response.versionMismatch() != null) {
-            throw response.versionMismatch();
-        }
-        if (response.wasDisconnected() || !response.hasResponse()) {
-            throw new IOException("Connection to " + node + " closed before the response arrived");
-        }
-        return response;
+        return send(node, request, interruption, ResponseBuffer.onHeap());
     }
 
-    private void connect(Node node, long deadlineMs, Interruption interruption) throws IOException {
-        // Detects a connection that broke since the last request.
-        client.poll(0, time.milliseconds());
-        long nowMs = time.milliseconds();
-        Rejection last = rejections.get(node);
-        if (last != null && nowMs < last.retryMs()) {
-            throw new IOException(last.message());
-        }
-        // Only ready() starts to connect. Calling it again would hide a failure behind a new attempt.
-        boolean ready = client.ready(node, nowMs);
-        while (!ready) {
-            if (client.connectionFailed(node)) {
-                throw connectFailure(node);
-            }
-            // No network event marks the end of a throttle delay.
-            poll(node, client.pollDelayMs(node, nowMs), deadlineMs, interruption);
-            nowMs = time.milliseconds();
-            ready = client.isReady(node, nowMs);
-        }
-        if (last != null) {
-            rejections.remove(node);
-        }
-    }
-
-    private IOException connectFailure(Node node) {
-        String failed = "Connection to " + node + " failed";
-        AuthenticationException rejected = client.authenticationException(node);
-        if (rejected == null) {
-            return new IOException(failed);
-        }
-        // Otherwise the client would report this exception for later failures too.
-        client.close(node.idString());
-        String message = failed + ": " + Throwables.getRootCause(rejected).getMessage();
-        int count = rejections.containsKey(node) ? rejections.get(node).count() : 0;
-        rejections.put(node, new Rejection(message, count + 1, time.milliseconds() + Handshake.BACKOFF.backoff(count)));
-        return new IOException(message);
-    }
-
-    /** Whether a request would be sent without connecting first, as far as the last one has shown. */
-    boolean isConnected(Node node) {
-        return client.isReady(node, time.milliseconds());
-    }
-
-    private ClientResponse exchange(Node node, ClientRequest request, long deadlineMs, Interruption interruption)
+    /** Likewise, but the records of the response stay in the given buffer. */
+    public ClientResponse send(
+            Node node,
+            AbstractRequest.Builder<? extends AbstractRequest> request,
+            Interruption interruption,
+            ResponseBuffer into)
             throws IOException {
+        long startMs = time.milliseconds();
+        waiter.begin(node, interruption, startMs);
+        Peer peer = peer(node);
+        BrokerConnection connection = connect(peer, startMs);
+        AbstractRequest built = connection.build(request);
+        RequestHeader header = connection.nextHeader(built);
         try {
-            client.send(request, time.milliseconds());
-            while (true) {
-                for (ClientResponse response : poll(node, timeoutMs, deadlineMs, interruption)) {
-                    if (response.requestHeader().correlationId() == request.correlationId()) {
-                        return response;
-                    }
-                }
-            }
+            AbstractResponse response = connection.exchange(header, built, into);
+            peer.usedMs = time.milliseconds();
+            return new ClientResponse(header, null, node.idString(), startMs, peer.usedMs, false, null, null, response);
+        } catch (IOException e) {
+            throw failed(peer, e, "ended before the response arrived");
         } catch (RuntimeException | Error e) {
-            // The connection may still be waiting for this response, and would accept no further request.
-            client.disconnect(node.idString());
+            // The response may still come, and would be taken for that of the next request.
+            peer.disconnect();
             throw e;
         }
     }
 
-    private List<ClientResponse> poll(Node node, long maxWaitMs, long deadlineMs, Interruption interruption)
-            throws IOException {
-        long nowMs = time.milliseconds();
-        if (nowMs >= deadlineMs) {
-            client.disconnect(node.idString());
-            throw new SocketTimeoutException("No response from " + node + " within " + timeoutMs + " ms");
+    private Peer peer(Node node) {
+        Peer peer = peers.get(node.id());
+        if (peer == null || !peer.isAt(node)) {
+            if (peer != null) {
+                peer.disconnect();
+            }
+            peer = new Peer(node);
+            peers.put(node.id(), peer);
         }
-        long remainingMs = interruption.remainingMs();
-        if (remainingMs <= 0) {
-            // Unlike disconnect(), this does not count as a failure, so the next request need not back off.
-            client.close(node.idString());
-            throw new AbandonedException(node);
+        return peer;
+    }
+
+    private BrokerConnection connect(Peer peer, long nowMs) throws IOException {
+        if (nowMs < peer.retryMs) {
+            throw new IOException(peer.lastFailure);
         }
-        return client.poll(Math.min(maxWaitMs, Math.min(deadlineMs - nowMs, remainingMs)), nowMs);
+        if (peer.connection != null && nowMs - peer.usedMs >= CHECK_AFTER_MS && !peer.connection.isOpen()) {
+            peer.disconnect();
+        }
+        try {
+            if (peer.connection == null) {
+                peer.connection =
+                        new BrokerConnection(name, SocketLink.connect(peer.node, sockets, peer.failures, waiter));
+                peer.connection.handshake(peer.node, security);
+                peer.failures = 0;
+                peer.rejections = 0;
+            } else {
+                peer.connection.renewLoginIfDue();
+            }
+            return peer.connection;
+        } catch (SSLException | AuthenticationException e) {
+            IOException failure = failed(peer, e, "failed");
+            peer.failures++;
+            peer.retryMs = time.milliseconds() + Handshake.BACKOFF.backoff(peer.rejections++);
+            throw failure;
+        } catch (IOException | KafkaException e) {
+            peer.failures += e instanceof AbandonedException ? 0 : 1;
+            throw failed(peer, e, "failed");
+        } catch (RuntimeException | Error e) {
+            peer.disconnect();
+            throw e;
+        }
+    }
+
+    /** Closes the connection, and starts the back-off unless the caller gave up. */
+    private IOException failed(Peer peer, Exception cause, String what) {
+        peer.disconnect();
+        if (cause instanceof AbandonedException abandoned) {
+            return abandoned;
+        }
+        peer.lastFailure = "Connection to " + peer.node + " " + what + ": "
+                + Throwables.getRootCause(cause).getMessage();
+        peer.retryMs = time.milliseconds() + sockets.reconnectBackoffMs();
+        return new IOException(peer.lastFailure, cause);
+    }
+
+    /** Whether a request would be sent without connecting first, as far as the last one has shown. */
+    boolean isConnected(Node node) {
+        Peer peer = peers.get(node.id());
+        return peer != null && peer.connection != null && peer.isAt(node);
     }
 
     /** Makes a wait check its interruption now. Does nothing after {@link #close}. */
-    public synchronized void wakeup() {
-        if (!closed) {
-            client.wakeup();
-        }
+    public void wakeup() {
+        waiter.wakeup();
     }
 
     @Override
     public void close() {
-        synchronized (this) {
-            closed = true;
-        }
-        client.close();
-        metrics.close();
+        peers.values().forEach(Peer::disconnect);
+        waiter.close();
     }
 }

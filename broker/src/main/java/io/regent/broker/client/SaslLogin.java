@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 
-/** Kafka's SASL client as the login of a connection of the controller or the failure detector. One thread at a time. */
+/** Kafka's SASL client as the login of a connection to a broker. One thread at a time. */
 final class SaslLogin implements ConnectionSecurity.Login {
     private final Supplier<ClientExchange> exchanges;
 

@@ -2,6 +2,7 @@ package io.regent.broker.client;
 
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 
@@ -34,6 +35,11 @@ public record SocketSettings(
                 timeoutMs(config, ServerConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG),
                 timeoutMs(config, ServerConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG),
                 NO_BACKOFF);
+    }
+
+    /** The time for an attempt to connect after so many that failed. */
+    long setupTimeoutMsAfter(int failures) {
+        return new ExponentialBackoff(setupTimeoutMs, 2, setupTimeoutMaxMs, 0).backoff(failures);
     }
 
     /** A setup timeout of 0 would fail every connection, so the request timeout applies instead. */

@@ -1,10 +1,9 @@
 package io.regent.broker.replica;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.yammer.metrics.core.Meter;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -69,10 +68,17 @@ public final class FetcherMetrics implements AutoCloseable {
         newRequests = 0;
         newBytes = 0;
         failedPartitions = failed;
-        Map<TopicPartition, Long> lasting = new HashMap<>(presentLags);
-        lasting.keySet().retainAll(seenBefore);
-        seenBefore = new HashSet<>(presentLags.keySet());
-        showLags(lasting);
+        ImmutableMap<TopicPartition, Long> present = ImmutableMap.copyOf(presentLags);
+        // An idle fetcher passes the map that is shown, which costs nothing to compare.
+        if (!present.equals(lags)) {
+            showLags(
+                    seenBefore.containsAll(present.keySet())
+                            ? present
+                            : ImmutableMap.copyOf(Maps.filterKeys(present, seenBefore::contains)));
+        } else {
+            lags = present;
+        }
+        seenBefore = present.keySet();
     }
 
     private void showLags(Map<TopicPartition, Long> present) {

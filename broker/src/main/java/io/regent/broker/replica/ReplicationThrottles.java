@@ -66,6 +66,11 @@ public final class ReplicationThrottles {
                 .orElse(false);
     }
 
+    /** Whether {@link #holdsBackFetching} may hold for any partition now. */
+    public boolean isFetchingExceeded() {
+        return follower.isExceeded();
+    }
+
     /** Whether this broker must not fetch a partition now in which it lags. */
     public boolean holdsBackFetching(PartitionLog log) {
         return isThrottledAsFollower(log) && follower.isExceeded();

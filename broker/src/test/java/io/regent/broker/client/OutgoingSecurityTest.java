@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -50,7 +51,7 @@ class OutgoingSecurityTest {
     @AutoClose
     private ServerSocket server;
 
-    private static BrokerConfig config(Map<String, String> stores) {
+    static BrokerConfig config(Map<String, String> stores) {
         Map<String, String> keys = TestCertificates.prefixed("listener.name.ssl.", stores);
         keys.putAll(Map.of(
                 "zookeeper.connect", "localhost:2181",
@@ -59,7 +60,7 @@ class OutgoingSecurityTest {
         return BrokerConfig.fromMap(keys);
     }
 
-    private void serve(Identity identity) throws Exception {
+    static SSLServerSocket listen(Identity identity) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         char[] password = TestCertificates.PASSWORD.toCharArray();
@@ -68,7 +69,12 @@ class OutgoingSecurityTest {
         keys.init(store, password);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), null, null);
-        server = context.getServerSocketFactory().createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        return (SSLServerSocket)
+                context.getServerSocketFactory().createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
+
+    private void serve(Identity identity) throws Exception {
+        server = listen(identity);
         Thread.ofPlatform().daemon().start(() -> {
             while (!server.isClosed()) {
                 try (SSLSocket accepted = (SSLSocket) server.accept()) {

@@ -3,6 +3,7 @@ package io.regent.broker.replica.fetcher;
 import io.regent.broker.log.PartitionLog;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.RecordBatch;
 
 /**
  * How far a follower has fetched one partition. Immutable.
@@ -38,6 +39,19 @@ record FetchState(
 
     boolean isStarted() {
         return offset != NOT_STARTED;
+    }
+
+    boolean isFor(FetchTarget target) {
+        return leaderEpoch == target.leaderEpoch() && topicId.equals(target.topicId());
+    }
+
+    FollowerSession.Position position(long logStartOffset) {
+        return new FollowerSession.Position(
+                topicId.orElse(Uuid.ZERO_UUID),
+                leaderEpoch,
+                offset,
+                lastFetchedEpoch.orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH),
+                logStartOffset);
     }
 
     /** Whether the leader has, or may have, records that consumers see and this follower lacks. */

@@ -1,6 +1,5 @@
 package io.regent.broker.replica.fetcher;
 
-import com.google.common.collect.Maps;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.SpareSenders;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -15,17 +14,14 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.slf4j.Logger;
@@ -42,14 +38,14 @@ import org.slf4j.LoggerFactory;
 public final class FetcherThread implements PartitionFetcher, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(FetcherThread.class);
 
-    /**
-     * The first pause after an error: a new leader often learns of its role a few milliseconds later than its
-     * followers.
-     */
-    private static final long INITIAL_BACKOFF_MS = 10;
+    /** The first pause of a partition: a new leader often learns of its role a few milliseconds later than its followers. */
+    private static final long INITIAL_BACKOFF_MS = 2;
 
-    /** A fetch is not abandoned before this time: its response may arrive by then. */
-    private static final long GRACE_MS = 10;
+    /** The first pause after a whole fetch has failed. The leader is probably dead, and its successor needs the processor. */
+    private static final long INITIAL_RECONNECT_MS = 10;
+
+    /** A fetch is not abandoned before this time: a busy leader responds by then. */
+    private static final long GRACE_MS = 2;
 
     /**
      * Partitions are often assigned in several batches, and each abandoned fetch costs a new connection and session. So
@@ -57,17 +53,20 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
      */
     private static final long UNSETTLED_MS = 500;
 
-    /** The brief wait. It is longer with many partitions, as such a fetch is costly to build. */
-    private static final long BRIEF_WAIT_MS = 10;
+    /** The brief wait grows from the first to the second of these, as the next batch is likeliest right after the last. */
+    private static final long MIN_BRIEF_WAIT_MS = 2;
 
-    private static final int PARTITIONS_PER_WAIT_MS = 100;
+    private static final long MAX_BRIEF_WAIT_MS = 10;
 
-    /** The pause while all partitions that could be fetched are throttled. */
-    private static final long THROTTLE_PAUSE_MS = 50;
+    /** The brief wait is this part of the time since the assignment. */
+    private static final int BRIEF_WAIT_DIVISOR = 4;
+
+    /** It is longer with many partitions, since a leader that runs Kafka reads them all for each fetch. */
+    private static final int PARTITIONS_PER_WAIT_MS = 250;
 
     private final LeaderEndpoint leader;
     private final Function<TopicPartition, Optional<Partition>> partitions;
-    private final PartitionReplication replication;
+
     private final PartitionContext context;
     private final ExponentialBackoff backoff;
     private final FetcherMetrics metrics;
@@ -75,14 +74,15 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     private final Thread thread;
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    private final Map<TopicPartition, FetchState> states = new LinkedHashMap<>();
+    private final FollowerSession session;
+    private final FollowedPartitions followed;
     private int consecutiveFailures;
-    private long unsettledUntilMs;
+    private long assignedMs;
 
     // Guarded by this. Bounded by what the controller sends between two fetches.
     private final Deque<Runnable> changes = new ArrayDeque<>();
     private boolean assignedMeanwhile;
-    private volatile long maxLag;
+
     private volatile boolean closed;
 
     FetcherThread(
@@ -93,9 +93,14 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         this.leader = leader;
         this.partitions = partitions;
         this.context = context;
-        this.backoff = new ExponentialBackoff(
-                INITIAL_BACKOFF_MS, 2, context.settings().fetchers().backoffMs(), 0);
-        this.replication = new PartitionReplication(leader, context, backoff);
+        int maxBackoffMs = context.settings().fetchers().backoffMs();
+        this.backoff = new ExponentialBackoff(INITIAL_RECONNECT_MS, 2, maxBackoffMs, 0);
+        this.session = new FollowerSession(context.settings().fetchers().maxBytes());
+        this.followed = new FollowedPartitions(
+                session,
+                new PartitionReplication(
+                        leader, context, new ExponentialBackoff(INITIAL_BACKOFF_MS, 2, maxBackoffMs, 0)),
+                context.throttles());
         this.metrics = context.metrics().ofFetcher(name, leader.node());
 
         this.thread = new Thread(this, name);
@@ -146,13 +151,13 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     public void assign(Map<TopicPartition, FetchTarget> targets) {
         change(true, () -> {
             targets.forEach(this::begin);
-            unsettledUntilMs = context.time().milliseconds() + UNSETTLED_MS;
+            assignedMs = context.time().milliseconds();
         });
     }
 
     @Override
     public void remove(Collection<TopicPartition> removed) {
-        change(false, () -> removed.forEach(states::remove));
+        change(false, () -> removed.forEach(followed::remove));
     }
 
     private void change(boolean urgent, Runnable change) {
@@ -165,10 +170,9 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     private void begin(TopicPartition topicPartition, FetchTarget target) {
-        FetchState known = states.get(topicPartition);
-        if (known == null || known.leaderEpoch() != target.leaderEpoch()) {
-            states.put(topicPartition, FetchState.of(target));
-        }
+        partitions
+                .apply(topicPartition)
+                .ifPresentOrElse(replica -> followed.add(replica, target), () -> followed.remove(topicPartition));
     }
 
     @Override
@@ -199,41 +203,42 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     private void fetchOnce() throws IOException, InterruptedException {
-        refreshMetrics();
         takeChanges();
         long nowMs = context.time().milliseconds();
-        Map<TopicPartition, FetchState> ready = ready(nowMs);
-        if (ready.isEmpty()) {
-            wakeUp.await(untilNextReady(nowMs));
+        followed.prepare(nowMs);
+        leader.trim(nowMs);
+        if (metrics.isDue(nowMs)) {
+            metrics.refresh(followed.lags(), followed.failing(), nowMs);
+        }
+        if (session.isEmpty()) {
+            wakeUp.await(followed.untilNextReadyMs(context.time().milliseconds()));
             return;
         }
-        boolean brief = nowMs < unsettledUntilMs;
-        long waitMs = Math.min(
-                untilNextRetryMs(nowMs),
-                brief ? Math.max(BRIEF_WAIT_MS, states.size() / PARTITIONS_PER_WAIT_MS) : Long.MAX_VALUE);
-        long graceMs = brief ? UNSETTLED_MS : GRACE_MS;
+        boolean brief = nowMs - assignedMs < UNSETTLED_MS;
+        long waitMs = Math.min(followed.untilNextRetryMs(nowMs), brief ? briefWaitMs(nowMs) : Long.MAX_VALUE);
+        long graceEndsMs = nowMs + (brief ? UNSETTLED_MS : GRACE_MS);
         try {
-            Map<TopicPartition, FetchResponseData.PartitionData> response =
-                    leader.fetch(ready, waitMs, sentMs -> remainingMs(sentMs + graceMs));
-            onFetchSuccess();
-            metrics.fetched(response.values().stream()
-                    .mapToLong(FetchResponse::recordsSize)
-                    .sum());
-            response.forEach((partition, data) ->
-                    replicate(partition, (replica, state) -> replication.apply(replica, state, data)));
+            apply(leader.fetch(session, waitMs, () -> remainingMs(graceEndsMs)));
         } catch (BlockingSender.AbandonedException e) {
+            session.reset();
             LOG.debug("Abandoned a fetch from {}", leader.node());
         }
     }
 
-    private void refreshMetrics() {
-        long nowMs = context.time().milliseconds();
-        if (metrics.isDue(nowMs)) {
-            long failed = states.values().stream()
-                    .filter(state -> state.failures() > PartitionReplication.LASTING_FAILURES)
-                    .count();
-            metrics.refresh(Maps.transformValues(states, FetchState::lag), failed, nowMs);
+    private long briefWaitMs(long nowMs) {
+        return Math.max(
+                Math.clamp((nowMs - assignedMs) / BRIEF_WAIT_DIVISOR, MIN_BRIEF_WAIT_MS, MAX_BRIEF_WAIT_MS),
+                followed.size() / PARTITIONS_PER_WAIT_MS);
+    }
+
+    private void apply(List<FollowerSession.Fetched> response) {
+        onFetchSuccess();
+        long bytes = 0;
+        for (FollowerSession.Fetched fetched : response) {
+            bytes += FetchResponse.recordsSize(fetched.data());
+            followed.apply(fetched);
         }
+        metrics.fetched(bytes);
     }
 
     private void onFetchSuccess() {
@@ -248,8 +253,8 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             return;
         }
         consecutiveFailures++;
-        states.keySet()
-                .forEach(partition -> partitions.apply(partition).ifPresent(here -> here.setLeaderResponding(false)));
+        session.reset();
+        followed.onFetchFailure();
         if (consecutiveFailures == 1) {
             // A broken connection needs no stack trace. Anything else is unexpected.
             LOG.atWarn()
@@ -259,25 +264,6 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             LOG.debug("Fetching from {} failed {} times", leader.node(), consecutiveFailures, e);
         }
         wakeUp.await(backoff.backoff(consecutiveFailures - 1));
-    }
-
-    /** Runs a step for a partition, unless this broker does not have its replica any more. */
-    private void replicate(TopicPartition topicPartition, BiFunction<Partition, FetchState, FetchState> step) {
-        FetchState state = states.get(topicPartition);
-        Optional<Partition> partition =
-                partitions.apply(topicPartition).filter(here -> here.log().isPresent());
-        if (state == null || partition.isEmpty()) {
-            states.remove(topicPartition);
-            return;
-        }
-        FetchState next = step.apply(partition.get(), state);
-        partition.get().setLeaderResponding(next.failures() == 0);
-        if (next.offset() != state.offset()) {
-            // It moves to the end of the order: only the first partition of a fetch is sure to get a batch that is
-            // larger than the limit.
-            states.remove(topicPartition);
-        }
-        states.put(topicPartition, next);
     }
 
     private void takeChanges() {
@@ -296,56 +282,9 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         return changes.peek();
     }
 
-    private Map<TopicPartition, FetchState> ready(long nowMs) {
-        List<TopicPartition> fresh = states.entrySet().stream()
-                .filter(entry ->
-                        !entry.getValue().isStarted() && entry.getValue().notBeforeMs() <= nowMs)
-                .map(Map.Entry::getKey)
-                .toList();
-        fresh.forEach(partition -> replicate(partition, replication::begin));
-        Map<TopicPartition, FetchState> ready = LinkedHashMap.newLinkedHashMap(states.size());
-        maxLag = states.values().stream().mapToLong(FetchState::lag).max().orElse(0);
-        states.forEach((partition, state) -> {
-            if (state.isStarted() && state.notBeforeMs() <= nowMs && !isHeldBack(partition, state)) {
-                ready.put(partition, state);
-            }
-        });
-        return ready;
-    }
-
     @Override
     public long maxLag() {
-        return Math.max(0, maxLag);
-    }
-
-    private boolean isHeldBack(TopicPartition topicPartition, FetchState state) {
-        return state.lagging()
-                && partitions
-                        .apply(topicPartition)
-                        .flatMap(Partition::log)
-                        .map(context.throttles()::holdsBackFetching)
-                        .orElse(false);
-    }
-
-    /** The time until the first partition that pauses after an error is due again. */
-    private long untilNextRetryMs(long nowMs) {
-        return states.values().stream()
-                        .mapToLong(FetchState::notBeforeMs)
-                        .filter(due -> due > nowMs)
-                        .min()
-                        .orElse(Long.MAX_VALUE)
-                - nowMs;
-    }
-
-    /** @param nowMs when no partition was ready: those that were due by then are throttled */
-    private long untilNextReady(long nowMs) {
-        long next = states.values().stream()
-                .mapToLong(state -> state.notBeforeMs() <= nowMs ? nowMs + THROTTLE_PAUSE_MS : state.notBeforeMs())
-                .min()
-                .orElse(Long.MAX_VALUE);
-        return next == Long.MAX_VALUE
-                ? Long.MAX_VALUE
-                : Math.max(1, next - context.time().milliseconds());
+        return followed.maxLag();
     }
 
     /** How long the fetch under way may still wait for its response. */

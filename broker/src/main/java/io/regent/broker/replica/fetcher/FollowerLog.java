@@ -30,9 +30,13 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch)
     public Replicated replicate(MemoryRecords records, long leaderHighWatermark, long leaderLogStart) {
         return whileFollowing(log -> {
             LogAppendInfo info = FollowerAppend.append(log, records, leaderEpoch, this::restartAt);
-            OptionalLong changed = log.maybeUpdateHighWatermark(leaderHighWatermark);
-            log.maybeIncrementLogStartOffset(leaderLogStart, LogStartOffsetIncrementReason.LeaderOffsetIncremented);
-            return new Replicated(info, changed.isPresent());
+            // Both take the log's lock, so they are called only for a change.
+            boolean changed = Math.min(leaderHighWatermark, log.logEndOffset()) != log.highWatermark()
+                    && log.maybeUpdateHighWatermark(leaderHighWatermark).isPresent();
+            if (leaderLogStart > log.logStartOffset()) {
+                log.maybeIncrementLogStartOffset(leaderLogStart, LogStartOffsetIncrementReason.LeaderOffsetIncremented);
+            }
+            return new Replicated(info, changed);
         });
     }
 

@@ -1,50 +1,45 @@
 package io.regent.broker.replica.fetcher;
 
 import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.ResponseBuffer;
 import io.regent.broker.client.SpareSenders;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.ReplicaSettings;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.LongUnaryOperator;
 import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.FetchSessionHandler;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
-import org.apache.kafka.common.utils.LogContext;
 
 /**
- * Sends a follower's requests to one leading broker, over one connection and one fetch session (KIP-227). One thread
+ * Sends a follower's requests to one leading broker, over one connection. One thread
  * owns it; any thread may {@link #wakeup} it.
  */
 final class LeaderEndpoint implements AutoCloseable {
-    /** The newest Fetch version that names topics instead of giving their ids. */
-    private static final short LAST_VERSION_WITH_NAMES = 12;
-
     /**
      * The newest of Kafka 3.0, and the first in which a leader reports diverging epochs (KIP-595), by which followers
      * truncate.
      */
     private static final short OLDEST_VERSION = 12;
 
+    /** The first Fetch version with the follower's broker epoch (KIP-903). */
+    private static final short FIRST_VERSION_WITH_EPOCH = 15;
+
     private final Node node;
     private final SpareSenders spares;
     private final PartitionContext context;
-    private final FetchSessionHandler session;
+    private final ResponseBuffer fetched = ResponseBuffer.direct();
 
     /** Volatile for {@link #wakeup}. */
     private volatile BlockingSender sender;
@@ -54,7 +49,6 @@ final class LeaderEndpoint implements AutoCloseable {
         this.node = node;
         this.sender = sender;
         this.context = context;
-        this.session = new FetchSessionHandler(new LogContext("[from broker " + node.id() + "] "), node.id());
     }
 
     Node node() {
@@ -75,70 +69,47 @@ final class LeaderEndpoint implements AutoCloseable {
      * Fetches records. Without any, the leader waits for replica.fetch.wait.max.ms before it responds.
      *
      * @param waitMs how long the leader waits, if that is shorter; at least 1
-     * @param remainingMs the remaining wait for the response, from the time when the fetch was sent; see {@link
-     *     BlockingSender.Interruption}
-     * @return the partitions in the leader's response
-     * @throws IOException when there is no response, or no usable one
+     * @return the partitions in the leader's response. Their records are valid until the next fetch, {@link #trim} or {@link #close}.
+     * @throws IOException when there is no response, or no usable one; the session must be reset then
      */
-    Map<TopicPartition, FetchResponseData.PartitionData> fetch(
-            Map<TopicPartition, FetchState> wanted, long waitMs, LongUnaryOperator remainingMs) throws IOException {
-        FetchSessionHandler.FetchRequestData data = sessionRequest(wanted);
-        long sentMs = context.time().milliseconds();
-        ClientResponse result;
-        try {
-            result = connected().send(node, request(data, waitMs), () -> remainingMs.applyAsLong(sentMs));
-        } catch (IOException | RuntimeException | Error e) {
-            // The leader may have seen the request or not, so the next one opens a new session.
-            session.handleError(new DisconnectException(e.toString()));
-            throw e;
+    List<FollowerSession.Fetched> fetch(FollowerSession session, long waitMs, BlockingSender.Interruption interruption)
+            throws IOException {
+        ClientResponse response = connected().send(node, new NextFetch(session, waitMs), interruption, fetched);
+        return session.accept(((FetchResponse) response.responseBody()).data());
+    }
+
+    /** Built once the version is known, which decides whether topics are named. */
+    private final class NextFetch extends AbstractRequest.Builder<FetchRequest> {
+        private final FollowerSession session;
+        private final long waitMs;
+
+        NextFetch(FollowerSession session, long waitMs) {
+            super(ApiKeys.FETCH, OLDEST_VERSION, session.newestVersion());
+            this.session = session;
+            this.waitMs = waitMs;
         }
-        FetchResponse response = (FetchResponse) result.responseBody();
-        short version = result.requestHeader().apiVersion();
-        if (!session.handleResponse(response, version)) {
-            // When the leader has dropped the session, the next fetch opens a new one at once.
-            boolean sessionLost = response.error() == Errors.FETCH_SESSION_ID_NOT_FOUND
-                    || response.error() == Errors.INVALID_FETCH_SESSION_EPOCH;
-            if (!sessionLost) {
-                throw new IOException("Broker " + node.id() + " rejected the fetch: " + response.error());
+
+        @Override
+        public FetchRequest build(short version) {
+            ReplicaSettings.FetcherSettings settings = context.settings().fetchers();
+            FetchRequestData data = session.nextRequest(version)
+                    .setMaxWaitMs((int) Math.min(waitMs, settings.waitMaxMs()))
+                    .setMinBytes(settings.minBytes())
+                    .setMaxBytes(settings.responseMaxBytes());
+            if (version < FIRST_VERSION_WITH_EPOCH) {
+                data.setReplicaId(context.brokerId());
+            } else {
+                data.replicaState()
+                        .setReplicaId(context.brokerId())
+                        .setReplicaEpoch(context.brokerEpoch().getAsLong());
             }
-            return Map.of();
+            return new FetchRequest(data, version);
         }
-        return response.responseData(session.sessionTopicNames(), version);
     }
 
-    private FetchSessionHandler.FetchRequestData sessionRequest(Map<TopicPartition, FetchState> wanted) {
-        FetchSessionHandler.Builder builder = session.newBuilder(wanted.size(), false);
-        int maxBytes = context.settings().fetchers().maxBytes();
-        wanted.forEach((partition, state) -> builder.add(
-                partition,
-                new FetchRequest.PartitionData(
-                        state.topicId().orElse(Uuid.ZERO_UUID),
-                        state.offset(),
-                        context.logs()
-                                .getLog(partition)
-                                .map(log -> log.logStartOffset())
-                                .orElse(FetchRequest.INVALID_LOG_START_OFFSET),
-                        maxBytes,
-                        Optional.of(state.leaderEpoch()),
-                        state.lastFetchedEpoch())));
-        return builder.build();
-    }
-
-    private FetchRequest.Builder request(FetchSessionHandler.FetchRequestData data, long waitMs) {
-        ReplicaSettings.FetcherSettings settings = context.settings().fetchers();
-        short newest = data.canUseTopicIds() ? ApiKeys.FETCH.latestVersion() : LAST_VERSION_WITH_NAMES;
-        return new FetchRequest.Builder(
-                        OLDEST_VERSION,
-                        newest,
-                        context.brokerId(),
-                        context.brokerEpoch().getAsLong(),
-                        (int) Math.min(waitMs, settings.waitMaxMs()),
-                        settings.minBytes(),
-                        data.toSend())
-                .setMaxBytes(settings.responseMaxBytes())
-                .removed(data.toForget())
-                .replaced(data.toReplace())
-                .metadata(data.metadata());
+    /** Gives back memory that recent responses have not needed. */
+    void trim(long nowMs) {
+        fetched.trim(nowMs);
     }
 
     /**
@@ -172,5 +143,6 @@ final class LeaderEndpoint implements AutoCloseable {
     @Override
     public void close() {
         sender.close();
+        fetched.close();
     }
 }

@@ -10,7 +10,7 @@ interface PartitionFetcher {
 
     void remove(Collection<TopicPartition> partitions);
 
-    /** How many records the partition that lags most lacks, as of the last fetch. */
+    /** How many records the partition that lags most lacks, as of its last fetch. */
     long maxLag();
 
     void initiateClose();

@@ -35,7 +35,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
     private static final int RETRIES_PER_BACKOFF_STEP = 3;
 
     /** Consecutive failures before one is logged; they take about a tenth of a second. */
-    static final int LASTING_FAILURES = 2 * RETRIES_PER_BACKOFF_STEP;
+    static final int LASTING_FAILURES = 4 * RETRIES_PER_BACKOFF_STEP;
 
     /** A step of one partition. An exception affects no other partition. */
     private interface Step {
@@ -149,8 +149,10 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             // Consumers may read from a follower too (KIP-392).
             context.operations().checkFetches(partition.topicPartition());
         }
-        context.throttles().fetched(log, FetchResponse.recordsSize(data));
-        context.traffic().replicated(records.sizeInBytes(), partition.isAdding(context.brokerId()));
+        if (records.sizeInBytes() > 0) {
+            context.throttles().fetched(log, records.sizeInBytes());
+            context.traffic().replicated(records.sizeInBytes(), partition.isAdding(context.brokerId()));
+        }
         LogAppendInfo info = replicated.info();
         if (info.validBytes() <= 0) {
             FetchState same = state.at(log.logEndOffset(), state.lastFetchedEpoch());
@@ -226,7 +228,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
                 partition,
                 state,
                 state.atEndOf(log),
-                "the leader reports the offset as out of range, although its log spans" + leaderStart + " to "
+                "the leader reports the offset as out of range, although its log spans " + leaderStart + " to "
                         + leaderEnd);
     }
 }

@@ -23,11 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FetcherThreadTest {
+    private static final int FAILING_LOOKUPS = 3;
+
     @TempDir
     Path dir;
 
     @Test
-    void goesOnAfterAnErrorWhereverItArises() throws Exception {
+    void anAssignmentThatFailsWithAnErrorIsAppliedAgain() throws Exception {
         try (TestBroker leader = new TestBroker(1, dir.resolve("leader"));
                 PeerServer server = new PeerServer(leader);
                 TestBroker follower = new TestBroker(2, dir.resolve("follower"), Optional.of(Time.SYSTEM), 500)) {
@@ -62,7 +64,7 @@ class FetcherThreadTest {
 
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> partition.log().orElseThrow().logEndOffset() == 1);
-            assertThat(lookups.get()).isGreaterThan(6);
+            assertThat(lookups.get()).isGreaterThan(FAILING_LOOKUPS);
             fetcher.initiateClose();
             fetcher.awaitClose(10_000);
             thread.join(10_000);
@@ -70,10 +72,9 @@ class FetcherThreadTest {
         }
     }
 
-    /** Every other of the first lookups fails, at whatever step of the thread's turn it comes. */
     private static Optional<Partition> find(Partition partition, TopicPartition asked, AtomicInteger lookups) {
         int lookup = lookups.incrementAndGet();
-        if (lookup < 6 && lookup % 2 == 1) {
+        if (lookup <= FAILING_LOOKUPS) {
             throw new OutOfMemoryError("as a test wants it");
         }
         return Optional.of(partition).filter(found -> found.topicPartition().equals(asked));

@@ -1,0 +1,103 @@
+package io.regent.broker.client;
+
+import io.regent.broker.client.BlockingSender.AbandonedException;
+import io.regent.broker.client.BlockingSender.Interruption;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+
+/** Waits for the sockets of one sender, within the limits of its present request. Other threads may only call {@link #wakeup}. */
+final class Waiter implements AutoCloseable {
+    private final Selector selector;
+    private final Time time;
+    private final int timeoutMs;
+
+    private Node node = Node.noNode();
+    private Interruption interruption = Interruption.NONE;
+    private long deadlineMs;
+
+    /** The only key with an interest. It keeps it between requests, since a change costs a system call. */
+    private SelectionKey watched;
+
+    Waiter(Time time, int timeoutMs) {
+        this.time = time;
+        this.timeoutMs = timeoutMs;
+        try {
+            this.selector = Selector.open();
+        } catch (IOException e) {
+            throw new KafkaException("Cannot open a selector", e);
+        }
+    }
+
+    /** Starts the timeout of a request. */
+    void begin(Node to, Interruption until, long nowMs) {
+        node = to;
+        interruption = until;
+        deadlineMs = nowMs + timeoutMs;
+    }
+
+    SelectionKey register(SocketChannel channel) throws IOException {
+        return channel.register(selector, 0);
+    }
+
+    void await(SelectionKey key, int operation) throws IOException {
+        var unused = await(key, operation, Long.MAX_VALUE);
+    }
+
+    /**
+     * @return false if the socket is not ready after {@code maxWaitMs}
+     * @throws IOException when the request has timed out or is abandoned
+     */
+    boolean await(SelectionKey key, int operation, long maxWaitMs) throws IOException {
+        if (watched != null && !watched.equals(key) && watched.isValid()) {
+            watched.interestOps(0);
+        }
+        watched = key.interestOps(operation);
+        long startMs = time.milliseconds();
+        for (long nowMs = startMs; nowMs - startMs < maxWaitMs; nowMs = time.milliseconds()) {
+            if (selector.select(ready -> {}, Math.min(remainingMs(nowMs), maxWaitMs - (nowMs - startMs))) > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long remainingMs(long nowMs) throws IOException {
+        if (nowMs >= deadlineMs) {
+            throw new SocketTimeoutException("no response within " + timeoutMs + " ms");
+        }
+        long allowedMs = interruption.remainingMs();
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("the thread was interrupted");
+        }
+        if (allowedMs <= 0) {
+            throw new AbandonedException(node);
+        }
+        return Math.min(deadlineMs - nowMs, allowedMs);
+    }
+
+    /** Closes the socket at once: a registered one stays open until the next selection. */
+    void release(SocketChannel channel) {
+        Utils.closeQuietly(channel, "connection to a broker");
+        Utils.closeQuietly(() -> selector.selectNow(ready -> {}), "key of a connection to a broker");
+    }
+
+    /** Does nothing after {@link #close}. */
+    synchronized void wakeup() {
+        if (selector.isOpen()) {
+            selector.wakeup();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        Utils.closeQuietly(selector, "selector");
+    }
+}

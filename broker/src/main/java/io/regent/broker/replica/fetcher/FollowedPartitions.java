@@ -1,0 +1,237 @@
+package io.regent.broker.replica.fetcher;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.replica.Partition;
+import io.regent.broker.replica.ReplicationThrottles;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The partitions of one fetcher. Each is in the fetch session, or paused (after an error, or before it has begun), or throttled. The
+ * work for a fetch depends on how many of them change, not on how many there are.
+ *
+ * <p>The fetcher's thread owns it; any thread may call {@link #maxLag}.
+ */
+final class FollowedPartitions {
+    /** The pause while all partitions that could be fetched are throttled. */
+    private static final long THROTTLE_PAUSE_MS = 50;
+
+    /**
+     * How often all log starts are compared with those reported, which finds the ones that retention has moved here. One that follows
+     * the leader's, as for DeleteRecords, is reported with the next fetch.
+     */
+    private static final long LOG_START_CHECK_MS = 10_000;
+
+    private static final class Followed {
+        private final Partition replica;
+
+        /** Tells apart those that are due at the same time. */
+        private final long number;
+
+        private volatile FetchState state;
+
+        /** Its key among the paused; changed only while it is not one of them. */
+        private long dueMs;
+
+        Followed(Partition replica, long number, FetchState state) {
+            this.replica = replica;
+            this.number = number;
+            this.state = state;
+        }
+    }
+
+    private final FollowerSession session;
+    private final PartitionReplication replication;
+    private final ReplicationThrottles throttles;
+    private final Map<TopicPartition, Followed> all = new HashMap<>();
+    private final NavigableSet<Followed> paused = new TreeSet<>(
+            Comparator.<Followed>comparingLong(each -> each.dueMs).thenComparingLong(each -> each.number));
+    private final Set<Followed> lagging = ConcurrentHashMap.newKeySet();
+
+    /** Some of the lagging ones. */
+    private final Set<Followed> throttled = new HashSet<>();
+
+    /** Those that fail repeatedly. */
+    private final Set<Followed> failing = new HashSet<>();
+
+    /** Empty when it is out of date. */
+    private Optional<ImmutableMap<TopicPartition, Long>> lags = Optional.empty();
+
+    private long added;
+    private long logStartsDueMs;
+
+    FollowedPartitions(FollowerSession session, PartitionReplication replication, ReplicationThrottles throttles) {
+        this.session = session;
+        this.replication = replication;
+        this.throttles = throttles;
+    }
+
+    /** Follows the replica from the end of its log, unless it is followed in that leader epoch already. */
+    void add(Partition replica, FetchTarget target) {
+        Followed known = all.get(replica.topicPartition());
+        if (known != null && known.replica.equals(replica) && known.state.isFor(target)) {
+            return;
+        }
+        remove(replica.topicPartition());
+        Followed followed = new Followed(replica, added++, FetchState.of(target));
+        all.put(replica.topicPartition(), followed);
+        classify(followed);
+        pause(followed);
+    }
+
+    void remove(TopicPartition partition) {
+        session.drop(partition);
+        Followed followed = all.remove(partition);
+        if (followed != null) {
+            paused.remove(followed);
+            lagging.remove(followed);
+            throttled.remove(followed);
+            failing.remove(followed);
+            lags = Optional.empty();
+        }
+    }
+
+    /** Brings the session up to date for the next fetch. */
+    void prepare(long nowMs) {
+        while (!paused.isEmpty() && paused.first().dueMs <= nowMs) {
+            Followed due = paused.removeFirst();
+            if (due.state.isStarted()) {
+                fetch(due);
+            } else if (isStillHere(due)) {
+                advance(due, replication.begin(due.replica, due.state));
+            }
+        }
+        if (nowMs >= logStartsDueMs) {
+            logStartsDueMs = nowMs + LOG_START_CHECK_MS;
+            List.copyOf(all.values()).stream()
+                    .filter(each -> !paused.contains(each) && !throttled.contains(each))
+                    .forEach(this::fetch);
+        }
+        if (!throttled.isEmpty() || (!lagging.isEmpty() && throttles.isFetchingExceeded())) {
+            lagging.stream().filter(each -> !paused.contains(each)).forEach(this::throttle);
+        }
+    }
+
+    private void throttle(Followed followed) {
+        if (followed.replica.log().filter(throttles::holdsBackFetching).isPresent()) {
+            throttled.add(followed);
+            session.drop(followed.replica.topicPartition());
+        } else if (throttled.remove(followed)) {
+            fetch(followed);
+        }
+    }
+
+    /** Applies the leader's response for a partition of the session. */
+    void apply(FollowerSession.Fetched fetched) {
+        Followed followed = all.get(fetched.partition());
+        if (followed != null && isStillHere(followed)) {
+            advance(followed, replication.apply(followed.replica, followed.state, fetched.data()));
+        }
+    }
+
+    /** Removes it if this broker does not have its log any more. */
+    private boolean isStillHere(Followed followed) {
+        boolean here = followed.replica.log().isPresent();
+        if (!here) {
+            remove(followed.replica.topicPartition());
+        }
+        return here;
+    }
+
+    private void advance(Followed followed, FetchState next) {
+        FetchState before = followed.state;
+        followed.state = next;
+        followed.replica.setLeaderResponding(next.failures() == 0);
+        if (next.lag() != before.lag() || next.failures() != before.failures()) {
+            classify(followed);
+        }
+        if (next.failures() == 0) {
+            fetch(followed);
+        } else {
+            pause(followed);
+        }
+    }
+
+    private void classify(Followed followed) {
+        lags = Optional.empty();
+        include(lagging, followed, followed.state.lagging());
+        include(failing, followed, followed.state.failures() > PartitionReplication.LASTING_FAILURES);
+    }
+
+    private static void include(Set<Followed> set, Followed followed, boolean member) {
+        if (member) {
+            set.add(followed);
+        } else {
+            set.remove(followed);
+        }
+    }
+
+    /** The log is taken from the replica each time, since a move to another directory replaces it. */
+    private void fetch(Followed followed) {
+        Optional<PartitionLog> log = followed.replica.log();
+        if (log.isPresent()) {
+            session.want(
+                    followed.replica.topicPartition(),
+                    followed.state.position(log.get().logStartOffset()));
+        } else {
+            remove(followed.replica.topicPartition());
+        }
+    }
+
+    private void pause(Followed followed) {
+        paused.remove(followed);
+        followed.dueMs = followed.state.notBeforeMs();
+        paused.add(followed);
+        throttled.remove(followed);
+        session.drop(followed.replica.topicPartition());
+    }
+
+    /** After a fetch that failed, at whatever step: each partition takes its place anew, so that none is left without one. */
+    void onFetchFailure() {
+        for (Followed followed : all.values()) {
+            followed.replica.setLeaderResponding(false);
+            pause(followed);
+        }
+    }
+
+    /** The time until the first paused partition is due; at least 1. */
+    long untilNextRetryMs(long nowMs) {
+        return paused.isEmpty() ? Long.MAX_VALUE : Math.max(1, paused.first().dueMs - nowMs);
+    }
+
+    /** How long to wait while the session is empty. */
+    long untilNextReadyMs(long nowMs) {
+        return Math.min(untilNextRetryMs(nowMs), throttled.isEmpty() ? Long.MAX_VALUE : THROTTLE_PAUSE_MS);
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    int failing() {
+        return failing.size();
+    }
+
+    /** The same map for as long as no lag changes. */
+    ImmutableMap<TopicPartition, Long> lags() {
+        if (lags.isEmpty()) {
+            lags = Optional.of(ImmutableMap.copyOf(Maps.transformValues(all, each -> each.state.lag())));
+        }
+        return lags.orElseThrow();
+    }
+
+    long maxLag() {
+        return lagging.stream().mapToLong(each -> each.state.lag()).reduce(0, Math::max);
+    }
+}

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The compare command without a subcommand. */
+/** The compare command without a subcommand, and the workloads of {@code compare traffic}. */
 @Tag("long")
 class CompareIT {
     @TempDir
@@ -70,6 +70,35 @@ class CompareIT {
             assertThat(systems.at("/1/drills")).isEmpty();
             assertThat(admin.listTopics().names().get()).isEmpty();
         }
+    }
+
+    @Test
+    void aWorkloadIsMeasuredOnRegentKafkaAndTheFloor() throws Exception {
+        Path json = directory.resolve("figures.json");
+        Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        NodeArguments.use();
+
+        String output = PeerProcess.run(
+                        RegentJvm.command(
+                                List.of("-Xmx512m", "-Djava.io.tmpdir=" + temporary),
+                                "compare",
+                                "traffic",
+                                "--workload=small-1",
+                                "--warm-up=0",
+                                "--seconds=1",
+                                "--json=" + json,
+                                "--kafka-home=" + PeerProcess.libraries("kafka-3.9")),
+                        "")
+                .succeeded();
+
+        assertThat(output).contains("Everything that was acknowledged is stored on every replica.");
+        JsonNode workload = new ObjectMapper().readTree(json.toFile()).at("/workloads/0");
+        assertThat(workload.get("systems")).hasSize(3).allSatisfy(system -> {
+            assertThat(system.get("cpuMicros").asDouble()).isPositive();
+            assertThat(system.get("storedRecords").asLong()).isPositive();
+        });
+        assertThat(workload.at("/ratios/cpuMicros").asDouble()).isPositive();
+        assertThat(temporary).isEmptyDirectory();
     }
 
     @Test

@@ -1,0 +1,62 @@
+package io.regent.lab.traffic.workload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.lab.ReportText;
+import io.regent.lab.report.Invocation;
+import io.regent.lab.report.JsonRenderer;
+import io.regent.lab.report.Report;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class WorkloadReportTest {
+    private final WorkloadReport report = new WorkloadReport(List.of("Regent", "Kafka", "floor"), Optional.of("Kafka"));
+
+    private Report whole() {
+        return report.whole(new Invocation("regent", Instant.EPOCH, "a machine", "1"));
+    }
+
+    @Test
+    void aRatioSaysHowMuchBetterRegentIsAndWhetherThatMeetsTheGoal() {
+        report.add(
+                Workload.SMALL_3, "Regent", Map.of(Figure.THROUGHPUT, 9_000.0, Figure.CPU, 100.0, Figure.P99, 800.0));
+        report.add(
+                Workload.SMALL_3, "Kafka", Map.of(Figure.THROUGHPUT, 4_500.0, Figure.CPU, 325.0, Figure.P99, 1_200.0));
+        report.add(Workload.SMALL_3, "floor", Map.of(Figure.CPU, 26.0));
+
+        assertThat(ReportText.cells(whole()))
+                .contains(
+                        "throughput, a second|9,000|4,500|-|2.00",
+                        "brokers' processor time for a request, µs|100|325|26.0|3.25|3.0, met",
+                        "p99 at 1,500 requests a second, µs|800|1,200|-|1.50|2.0, missed");
+    }
+
+    @Test
+    void aPaceThatWasNotSustainedGivesNoLatencyAndNoRatio() throws IOException {
+        report.add(Workload.SMALL_3, "Regent", Map.of(Figure.P99, 800.0));
+        report.add(Workload.SMALL_3, "Kafka", Map.of(Figure.P99, Figure.NOT_SUSTAINED));
+
+        assertThat(ReportText.cells(whole())).contains("p99 at 1,500 requests a second, µs|800|not sustained|-|2.0");
+        JsonNode workload =
+                new ObjectMapper().readTree(JsonRenderer.text(whole())).at("/workloads/0");
+        assertThat(workload.findValuesAsText("p99Micros")).containsExactly("800.0", "2.0");
+        assertThat(workload.get("ratios")).isEmpty();
+    }
+
+    @Test
+    void anIdleBrokerHasALimitOfItsOwn() {
+        report.add(Workload.IDLE, "Regent", Map.of(Figure.IDLE_CPU, 1_200.0, Figure.RESIDENT, 250.0));
+        report.add(Workload.IDLE, "Kafka", Map.of(Figure.IDLE_CPU, 3_600.0, Figure.RESIDENT, 500.0));
+
+        assertThat(ReportText.cells(whole()))
+                .contains(
+                        "processor time of the busiest broker, ms a minute|1,200|3,600|-|3.00|under 1,000, missed",
+                        "resident memory of the largest broker, MB|250|500|-|2.00|2.0, met");
+    }
+}

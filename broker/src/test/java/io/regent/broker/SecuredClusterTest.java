@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.security.TestCertificates;
 import io.regent.controller.detect.SocketPeerWatch;
 import io.regent.controller.transport.Obstacles;
@@ -14,6 +16,7 @@ import io.regent.controller.zk.client.Curators;
 import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.znode.ConfigZnode;
 import java.lang.management.ManagementFactory;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,12 +35,15 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,7 +109,7 @@ class SecuredClusterTest {
         return ScramLoginModule.class.getName() + " required username=\"broker\" password=\"" + password + "\";";
     }
 
-    private void start(SecurityProtocol protocol, Map<String, String> overrides) {
+    private static Map<String, String> keys(SecurityProtocol protocol, Map<String, String> overrides) {
         Map<String, String> keys = TestCertificates.prefixed("listener.name.internal.", TestCertificates.broker());
         keys.put("listeners", "PLAINTEXT://127.0.0.1:0,INTERNAL://127.0.0.1:0");
         keys.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,INTERNAL:" + protocol.name);
@@ -115,7 +121,11 @@ class SecuredClusterTest {
         keys.put("transaction.state.log.num.partitions", "1");
         keys.put("controlled.shutdown.enable", "false");
         keys.putAll(overrides);
-        BrokerServer node = cluster.start(nodes.size() + 1, keys);
+        return keys;
+    }
+
+    private void start(SecurityProtocol protocol, Map<String, String> overrides) {
+        BrokerServer node = cluster.start(nodes.size() + 1, keys(protocol, overrides));
         nodes.add(node);
         await().atMost(SOON).until(() -> node.controllerId().isPresent());
     }
@@ -206,6 +216,31 @@ class SecuredClusterTest {
             nodes.getLast().resume();
         }
         await().atMost(SOON).until(() -> nodes.getFirst().liveBrokerIds().size() == 3);
+    }
+
+    /** The broker would close the connection for a request after the session's end. */
+    @Test
+    void aSenderRenewsItsLogin() throws Exception {
+        start(SecurityProtocol.SASL_SSL, Map.of("connections.max.reauth.ms", "3000"));
+        Node broker = new Node(
+                1,
+                "127.0.0.1",
+                nodes.getFirst().listeners().stream()
+                        .filter(listener -> listener.startsWith("INTERNAL"))
+                        .mapToInt(listener -> URI.create(listener).getPort())
+                        .findFirst()
+                        .orElseThrow());
+        BrokerConfig config = BrokerConfig.fromMap(
+                keys(SecurityProtocol.SASL_SSL, Map.of("zookeeper.connect", cluster.zooKeeperConnect())));
+        try (OutgoingSecurity security = OutgoingSecurity.of(config);
+                BlockingSender sender = new BlockingSender("test", security, 30_000, Time.SYSTEM)) {
+            await().pollInSameThread()
+                    .during(Duration.ofSeconds(4))
+                    .atMost(SOON)
+                    .until(() -> sender.send(
+                                    broker, MetadataRequest.Builder.allTopics(), BlockingSender.Interruption.NONE)
+                            .hasResponse());
+        }
     }
 
     /** One node, so that only the controller's connections can have re-authenticated. */

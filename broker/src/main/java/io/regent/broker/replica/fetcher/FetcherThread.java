@@ -255,6 +255,9 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         consecutiveFailures++;
         session.reset();
         followed.onFetchFailure();
+        if (!(e instanceof IOException)) {
+            followed.recover();
+        }
         if (consecutiveFailures == 1) {
             // A broken connection needs no stack trace. Anything else is unexpected.
             LOG.atWarn()

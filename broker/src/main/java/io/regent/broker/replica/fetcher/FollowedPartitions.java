@@ -197,12 +197,13 @@ final class FollowedPartitions {
         session.drop(followed.replica.topicPartition());
     }
 
-    /** After a fetch that failed, at whatever step: each partition takes its place anew, so that none is left without one. */
     void onFetchFailure() {
-        for (Followed followed : all.values()) {
-            followed.replica.setLeaderResponding(false);
-            pause(followed);
-        }
+        all.values().forEach(followed -> followed.replica.setLeaderResponding(false));
+    }
+
+    /** Lets each partition take its place anew: an unexpected error may have left one neither paused nor in the session. */
+    void recover() {
+        all.values().forEach(this::pause);
     }
 
     /** The time until the first paused partition is due; at least 1. */

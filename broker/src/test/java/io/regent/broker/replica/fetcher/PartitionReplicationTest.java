@@ -30,6 +30,7 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -167,6 +168,34 @@ class PartitionReplicationTest {
                 assertPaused(replication.apply(partition, beginning, answer(error)));
             }
         }
+    }
+
+    @Test
+    void aLogStartThatMovedIsReportedWhoeverMovedIt() {
+        FollowerSession session = new FollowerSession(1_000);
+        FollowedPartitions followed = new FollowedPartitions(session, replication, follower.context.throttles());
+        followed.add(partition, new FetchTarget(Optional.empty(), 1, EPOCH, partition.topicId(), true));
+        followed.prepare(0);
+
+        followed.apply(new FollowerSession.Fetched(
+                PARTITION,
+                answer(batch(0, EPOCH, "a"), batch(1, EPOCH, "b"))
+                        .setHighWatermark(2)
+                        .setLogStartOffset(1)));
+        assertThat(reportedLogStart(session)).isEqualTo(1);
+
+        partition.log().orElseThrow().maybeIncrementLogStartOffset(2, LogStartOffsetIncrementReason.SegmentDeletion);
+        followed.prepare(10_000);
+        assertThat(reportedLogStart(session)).isEqualTo(2);
+    }
+
+    private static long reportedLogStart(FollowerSession session) {
+        return session.nextRequest(session.newestVersion())
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .logStartOffset();
     }
 
     @Test

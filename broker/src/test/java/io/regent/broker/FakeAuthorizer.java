@@ -23,18 +23,18 @@ import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 /** Gives a {@code TestClient} exactly the rights that the test has granted, none implied, and all other clients every right. */
 public final class FakeAuthorizer implements Authorizer {
     /** An operation on all resources of a type. */
-    record Right(AclOperation operation, ResourceType type) {}
+    public record Right(AclOperation operation, ResourceType type) {}
 
     /** A node with this id has only the granted rights too. */
     static final int RESTRICTED_NODE = 77;
 
     private static volatile Predicate<Right> granted = right -> false;
 
-    static void grant(Set<Right> rights) {
+    public static void grant(Set<Right> rights) {
         granted = rights::contains;
     }
 
-    static void grantAll() {
+    public static void grantAll() {
         granted = right -> true;
     }
 

@@ -12,14 +12,12 @@ import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.FetchWait;
 import io.regent.controller.threads.EssentialThreads;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
@@ -87,14 +85,16 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
                 replicas.traffic(),
                 converters,
                 new PieceCache(heapBytes / CONVERTED_SHARE_OF_HEAP));
-        for (WaitingFetches waiting : List.of(waitingConsumers, waitingFollowers)) {
-            ScheduledFuture<?> check = abandonedCheck.scheduleWithFixedDelay(
-                    waiting::endAbandoned,
-                    ABANDONED_CHECK_INTERVAL_MS,
-                    ABANDONED_CHECK_INTERVAL_MS,
-                    TimeUnit.MILLISECONDS);
-            EssentialThreads.current().watchPeriodic("fetch-abandoned-check", check);
-        }
+        repeat(waitingConsumers::endAbandoned, ABANDONED_CHECK_INTERVAL_MS);
+        repeat(waitingFollowers::endAbandoned, ABANDONED_CHECK_INTERVAL_MS);
+        repeat(sessions::suspendUnused, FetchSessions.SUSPEND_AFTER_MS);
+    }
+
+    private void repeat(Runnable check, long intervalMs) {
+        EssentialThreads.current()
+                .watchPeriodic(
+                        "fetch-abandoned-check",
+                        abandonedCheck.scheduleWithFixedDelay(check, intervalMs, intervalMs, TimeUnit.MILLISECONDS));
     }
 
     @Override
@@ -162,7 +162,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    /** The client starts again with a full fetch. Without this, a set that no session holds would stay subscribed. */
+    /** A set that no session holds must not stay subscribed. */
     private static void fail(Request request, FetchContext.Accepted context, Throwable cause) {
         if (context instanceof FetchContext.Full) {
             context.partitions().close();

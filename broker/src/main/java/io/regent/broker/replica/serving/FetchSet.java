@@ -44,7 +44,9 @@ public final class FetchSet {
     public static final int TOPIC_BYTES = 200;
 
     /** How often all slots are read, for what no partition reports, such as another choice of a replica selector. */
-    static final long SWEEP_INTERVAL_MS = 30_000;
+    private static final long SWEEP_INTERVAL_MS = 30_000;
+
+    private static final short FIRST_WITH_TOPIC_IDS = 13;
 
     /** Identifies a topic by id if the client uses ids, even if the name is known; else by name. */
     private record Key(Uuid id, String name) {
@@ -86,7 +88,10 @@ public final class FetchSet {
     private int subscriptions;
     private long heldBytes;
     private long nextRank;
+
+    /** Null if the next request has to read all slots. */
     private Basis basis;
+
     private long sweptMs;
     private boolean closed;
 
@@ -104,10 +109,14 @@ public final class FetchSet {
         return heldBytes;
     }
 
+    public static boolean usesTopicIds(FetchRequest request) {
+        return request.version() >= FIRST_WITH_TOPIC_IDS;
+    }
+
     /** Adds or changes the partitions that a request names. The wait of an earlier request ends. */
     public void update(FetchRequest request) {
         endWait();
-        boolean byId = request.version() >= 13;
+        boolean byId = usesTopicIds(request);
         for (FetchRequestData.FetchTopic named : request.data().topics()) {
             if (!named.partitions().isEmpty()) {
                 Topic topic = topic(Key.of(byId ? named.topicId() : Uuid.ZERO_UUID, byId ? null : named.topic()));
@@ -156,7 +165,7 @@ public final class FetchSet {
 
     /** Removes the partitions that an incremental request forgets. */
     public void forget(FetchRequest request) {
-        boolean byId = request.version() >= 13;
+        boolean byId = usesTopicIds(request);
         int before = size;
         for (FetchRequestData.ForgottenTopic named : request.data().forgottenTopicsData()) {
             Key key = Key.of(byId ? named.topicId() : Uuid.ZERO_UUID, byId ? null : named.topic());
@@ -383,10 +392,22 @@ public final class FetchSet {
         }
     }
 
+    /** Ends the subscriptions until the next request, unless a request waits. Takes the monitor itself. */
+    public synchronized void suspend() {
+        if (due.waiting == null && subscriptions > 0) {
+            unsubscribeAll();
+            basis = null;
+        }
+    }
+
+    private void unsubscribeAll() {
+        topics.values().forEach(topic -> topic.slots.values().forEach(this::unsubscribe));
+    }
+
     /** Ends the subscriptions, and a wait. A request that is under way still gets its response. Takes the monitor itself. */
     public synchronized void close() {
         closed = true;
-        topics.values().forEach(topic -> topic.slots.values().forEach(this::unsubscribe));
+        unsubscribeAll();
         endWait();
     }
 }

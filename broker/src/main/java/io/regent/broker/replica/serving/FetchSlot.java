@@ -65,6 +65,9 @@ final class FetchSlot implements FetchWatchers.Watcher {
 
     @Override
     public void check() {
+        if (marked && queue.waiting == null) {
+            return;
+        }
         LogView last = view;
         if (last == null || last.isOutdated()) {
             queue.mark(this);
@@ -97,6 +100,7 @@ final class FetchSlot implements FetchWatchers.Watcher {
 
     /** @return whether it was subscribed */
     boolean unsubscribe(FetchWatchers watchers) {
+        view = null;
         replaceIdleSpell(null);
         if (!subscribed) {
             return false;

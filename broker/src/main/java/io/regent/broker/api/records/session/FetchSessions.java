@@ -4,6 +4,7 @@ import com.yammer.metrics.core.Meter;
 import io.regent.broker.api.records.session.FetchSession.Usage;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.Fetches;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -22,6 +23,9 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
  * <p>Any thread may call it. A session may be evicted at any time; its client then starts again with a full fetch.
  */
 public final class FetchSessions implements AutoCloseable {
+    /** Clients that still read ask far more often, and a suspension costs the others one read of each partition. */
+    public static final long SUSPEND_AFTER_MS = 30_000;
+
     private static final int SHARE_OF_HEAP = 8;
 
     private static final String EVICTIONS_METRIC = "IncrementalFetchSessionEvictionsPerSec";
@@ -77,12 +81,8 @@ public final class FetchSessions implements AutoCloseable {
         partitions.update(request);
         return new FetchContext.Full(partitions, () -> {
             boolean opens = wantsSession && partitions.size() > 0;
-            return opens ? open(partitions, sender, usesTopicIds(request)) : FetchMetadata.INVALID_SESSION_ID;
+            return opens ? open(partitions, sender, FetchSet.usesTopicIds(request)) : FetchMetadata.INVALID_SESSION_ID;
         });
-    }
-
-    private static boolean usesTopicIds(FetchRequest request) {
-        return request.version() >= 13;
     }
 
     private FetchContext incremental(FetchRequest request, SessionOwner sender, Fetches fetches) {
@@ -90,7 +90,7 @@ public final class FetchSessions implements AutoCloseable {
         if (session == null) {
             return new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
         }
-        if (session.usesTopicIds != usesTopicIds(request)) {
+        if (session.usesTopicIds != FetchSet.usesTopicIds(request)) {
             return new FetchContext.Refused(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
         }
         Optional<Usage> usage = session.update(request, time.hiResClockMs());
@@ -113,6 +113,19 @@ public final class FetchSessions implements AutoCloseable {
         long nowMs = time.hiResClockMs();
         FetchSession session = new FetchSession(newId(), owner, usesTopicIds, nowMs, partitions);
         return cache.put(session, Usage.of(partitions, nowMs)) ? session.id : FetchMetadata.INVALID_SESSION_ID;
+    }
+
+    /**
+     * Unsubscribes the sessions that nobody uses. A client that dies leaves its session in the cache, where it would slow down every append
+     * and hold on to deleted logs. Called periodically.
+     */
+    public void suspendUnused() {
+        List<FetchSession> unused;
+        synchronized (this) {
+            unused = cache.unusedSince(time.hiResClockMs() - SUSPEND_AFTER_MS);
+        }
+        unused.forEach(session -> session.partitions.suspend());
+        closeEnded();
     }
 
     private void closeEnded() {

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /**
  * Holds fetch sessions within a number of slots and an amount of memory, and decides which are evicted.
  *
- * <p>Not thread-safe. No call scans the cache: its cost grows with the session concerned, and with the logarithm of
+ * <p>Not thread-safe. No call for a request scans the cache: its cost grows with the session concerned, and with the logarithm of
  * the number of sessions.
  */
 final class SessionCache {
@@ -48,6 +48,12 @@ final class SessionCache {
 
     Optional<FetchSession> find(int id) {
         return Optional.ofNullable(sessions.get(id));
+    }
+
+    List<FetchSession> unusedSince(long timeMs) {
+        return sessions.values().stream()
+                .takeWhile(session -> session.usage().lastUsedMs() <= timeMs)
+                .toList();
     }
 
     int size() {

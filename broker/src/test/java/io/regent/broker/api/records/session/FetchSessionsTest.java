@@ -125,6 +125,20 @@ class FetchSessionsTest {
     }
 
     @Test
+    void anUnusedSessionIsUnsubscribedAndMissesNothing() {
+        int id = open(false, 0, 1);
+        time.sleep(FetchSessions.SUSPEND_AFTER_MS);
+        open(false, 1, 2);
+
+        sessions.suspendUnused();
+        assertThat(subscribers()).containsExactly(0, 1, 1);
+        append(0);
+
+        assertThat(partitionsOf(serve(request(id, 1, false)))).containsExactly(0);
+        assertThat(subscribers()).containsExactly(1, 2, 1);
+    }
+
+    @Test
     void onlyItsOwnerCanUseOrCloseASession() {
         int id = open(true, 0);
         KafkaPrincipal other = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "other");

@@ -1,0 +1,187 @@
+package io.regent.broker.api.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.broker.FakeAuthorizer;
+import io.regent.broker.api.records.session.FetchSessions;
+import io.regent.broker.network.Request;
+import io.regent.broker.replica.control.TestBroker;
+import io.regent.broker.replica.control.TestRecords;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real handler and real logs, with connections that the test plays. */
+class FetchHandlerTest {
+
+    private static final short VERSION = 12;
+    private static final int FOREVER_MS = Integer.MAX_VALUE;
+
+    @TempDir
+    Path directory;
+
+    private final FetchSessions sessions = new FetchSessions(10, Time.SYSTEM);
+    private TestBroker broker;
+    private FetchHandler handler;
+
+    private static final class Connection implements Request.Responder {
+        final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
+        boolean connected = true;
+        FetchResponse response;
+
+        @Override
+        public void reply(Request request, AbstractResponse sent) {
+            response = (FetchResponse) sent;
+        }
+
+        @Override
+        public void replyNothing(Request request) {
+            throw new AssertionError("no response");
+        }
+
+        @Override
+        public void disconnect(Request request, String reason) {
+            throw new AssertionError(reason);
+        }
+
+        @Override
+        public boolean isConnected(Request request) {
+            return connected;
+        }
+
+        @Override
+        public Executor executor() {
+            return submitted::add;
+        }
+
+        @Override
+        public Optional<Authorizer> authorizer() {
+            return Optional.of(new FakeAuthorizer());
+        }
+
+        FetchResponseData.PartitionData partition() {
+            return response.data().responses().getFirst().partitions().getFirst();
+        }
+    }
+
+    @BeforeEach
+    void start() {
+        FakeAuthorizer.grantAll();
+        broker = new TestBroker(1, directory);
+        broker.announce(
+                List.of(new Node(1, "127.0.0.1", 1)),
+                new UpdateMetadataPartitionState()
+                        .setTopicName(TestBroker.TOPIC)
+                        .setLeader(1));
+        broker.leaderAndIsr(TestBroker.state(1, 0, 0, List.of(1)));
+        handler = new FetchHandler(broker.replicas, broker.context.metadata(), sessions, 1 << 20);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        FakeAuthorizer.grant(Set.of());
+        handler.close();
+        sessions.close();
+        broker.close();
+    }
+
+    @Test
+    void appendsBeforeTheWakeUpRunsShareOneResponse() {
+        Connection connection = fetch(FetchMetadata.LEGACY, FOREVER_MS);
+
+        TestRecords.append(broker, "a", "b", "c");
+
+        assertThat(connection.response).isNull();
+        assertThat(connection.submitted).hasSize(1);
+        connection.submitted.remove().run();
+        assertThat(FetchResponse.recordsOrFail(connection.partition()).records())
+                .hasSize(3);
+    }
+
+    @Test
+    void nothingIsReadForAClosedConnection() {
+        Connection connection = fetch(FetchMetadata.INITIAL, FOREVER_MS);
+        TestRecords.append(broker, "a");
+        connection.connected = false;
+
+        connection.submitted.remove().run();
+
+        assertThat(connection.response.data().responses()).isEmpty();
+        assertThat(connection.response.sessionId()).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
+        assertThat(broker.replicas.fetches().watchers().subscribers(TestBroker.PARTITION))
+                .isZero();
+    }
+
+    @Test
+    void anIdleSessionLosesAndRegainsARightWithItsNextRequest() {
+        int id = fetch(FetchMetadata.INITIAL, 0).response.sessionId();
+        assertThat(fetch(new FetchMetadata(id, 1), 0).response.data().responses())
+                .isEmpty();
+
+        FakeAuthorizer.grant(Set.of());
+        assertThat(fetch(new FetchMetadata(id, 2), FOREVER_MS).partition().errorCode())
+                .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        TestRecords.append(broker, "a");
+        assertThat(FetchResponse.recordsSize(
+                        fetch(new FetchMetadata(id, 3), FOREVER_MS).partition()))
+                .isZero();
+
+        FakeAuthorizer.grantAll();
+        assertThat(FetchResponse.recordsSize(
+                        fetch(new FetchMetadata(id, 4), FOREVER_MS).partition()))
+                .isPositive();
+    }
+
+    private Connection fetch(FetchMetadata session, int maxWaitMs) {
+        Map<TopicPartition, FetchRequest.PartitionData> named = session.isFull()
+                ? Map.of(
+                        TestBroker.PARTITION,
+                        new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1 << 20, Optional.empty()))
+                : Map.of();
+        RequestContext context = new RequestContext(
+                new RequestHeader(ApiKeys.FETCH, VERSION, "test-client", 1),
+                "connection",
+                InetAddress.getLoopbackAddress(),
+                KafkaPrincipal.ANONYMOUS,
+                TestBroker.LISTENER,
+                SecurityProtocol.PLAINTEXT,
+                ClientInformation.EMPTY,
+                false);
+        Connection connection = new Connection();
+        handler.handle(new Request(
+                context,
+                FetchRequest.Builder.forConsumer(VERSION, maxWaitMs, 1, named)
+                        .metadata(session)
+                        .build(VERSION),
+                connection));
+        return connection;
+    }
+}

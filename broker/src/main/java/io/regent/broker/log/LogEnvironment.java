@@ -14,8 +14,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 
 /**
  * What every partition log of a broker shares: the clock, the background scheduler, the record of failed log
- * directories, producer-state limits and the counters of refused records. Any thread may call it. It never holds a
- * lock.
+ * directories, producer-state limits, the counters of refused records and the newest batches. Any thread may call it.
  *
  * @param maxTransactionTimeoutMs the longest transaction timeout of a producer
  */
@@ -25,7 +24,19 @@ public record LogEnvironment(
         LogDirFailureChannel failures,
         int maxTransactionTimeoutMs,
         ProducerStateManagerConfig producerConfig,
-        LogValidator.MetricsRecorder refusals) {
+        LogValidator.MetricsRecorder refusals,
+        TailCache tails) {
+
+    /** With a cache of its own. */
+    public LogEnvironment(
+            Time time,
+            Scheduler scheduler,
+            LogDirFailureChannel failures,
+            int maxTransactionTimeoutMs,
+            ProducerStateManagerConfig producerConfig,
+            LogValidator.MetricsRecorder refusals) {
+        this(time, scheduler, failures, maxTransactionTimeoutMs, producerConfig, refusals, new TailCache());
+    }
 
     /** Disk work that may fail. */
     @FunctionalInterface

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.threads.Blocking;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.AbortedTxn;
@@ -18,7 +18,7 @@ import org.apache.kafka.storage.internals.log.OffsetPosition;
 
 /**
  * Reads slices of a log's segment files. Any thread may call it, without a lock. It never copies record bytes: what it
- * returns are file slices.
+ * returns are {@link LogSlice}s. A read at or near the log end makes no system call.
  */
 final class LogReader {
     private final SegmentStore store;
@@ -31,6 +31,7 @@ final class LogReader {
      * Records from {@code startOffset} up to {@code bound}.
      *
      * @param maxLength bytes; with {@code minOneMessage} the first batch comes whole even if it is longer
+     * @param truncations the store's count before {@code bound} was taken
      * @throws OffsetOutOfRangeException when the offset is below the first segment or above the log end
      */
     FetchDataInfo read(
@@ -38,42 +39,50 @@ final class LogReader {
             int maxLength,
             boolean minOneMessage,
             LogOffsetMetadata bound,
+            int truncations,
             boolean includeAbortedTransactions) {
-        return store.onDisk("reading", () -> {
-            store.requireOpen();
-            LogOffsetMetadata end = store.end();
-            Optional<LogSegment> first = store.segments().floorSegment(startOffset);
-            if (startOffset > end.messageOffset || first.isEmpty()) {
-                throw new OffsetOutOfRangeException("Offset " + startOffset + " of " + store.topicPartition()
-                        + " is out of range: the log ends at " + end.messageOffset);
+        if (startOffset == bound.messageOffset && startOffset <= store.endOffset() && store.isReadable()) {
+            return empty(bound, includeAbortedTransactions);
+        }
+        Wanted wanted = new Wanted(startOffset, maxLength, minOneMessage, bound, truncations);
+        if (startOffset < Math.min(bound.messageOffset, store.endOffset()) && store.isReadable()) {
+            SegmentTail tail = store.tail();
+            TailCache.Entry first = tail.locate(startOffset);
+            if (first != null) {
+                FetchDataInfo found = slice(wanted, tail.segment(), first.position(), first.size());
+                return includeAbortedTransactions
+                        ? store.onDisk("reading", () -> withAbortedTransactions(tail.segment(), found))
+                        : found;
             }
-            if (startOffset >= bound.messageOffset) {
-                LogOffsetMetadata at = startOffset == bound.messageOffset ? bound : metadataFor(startOffset);
-                return empty(at, includeAbortedTransactions);
-            }
-            return readForward(first, startOffset, maxLength, minOneMessage, bound, includeAbortedTransactions);
-        });
+        }
+        return store.onDisk("reading", () -> search(wanted, includeAbortedTransactions));
     }
 
-    // Compaction may have emptied the rest of a segment, so the record at or after the offset may be in a later one.
-    private FetchDataInfo readForward(
-            Optional<LogSegment> first,
-            long startOffset,
-            int maxLength,
-            boolean minOneMessage,
-            LogOffsetMetadata bound,
-            boolean includeAbortedTransactions)
-            throws IOException {
-        Optional<LogSegment> next = first;
+    private record Wanted(
+            long startOffset, int maxLength, boolean minOneMessage, LogOffsetMetadata bound, int truncations) {}
+
+    private FetchDataInfo search(Wanted wanted, boolean includeAbortedTransactions) throws IOException {
+        store.requireOpen();
+        long startOffset = wanted.startOffset();
+        long endOffset = store.endOffset();
+        Optional<LogSegment> next = store.segments().floorSegment(startOffset);
+        if (startOffset > endOffset || next.isEmpty()) {
+            throw new OffsetOutOfRangeException("Offset " + startOffset + " of " + store.topicPartition()
+                    + " is out of range: the log ends at " + endOffset);
+        }
+        if (startOffset >= wanted.bound().messageOffset) {
+            LogOffsetMetadata at =
+                    startOffset == wanted.bound().messageOffset ? wanted.bound() : metadataFor(startOffset);
+            return empty(at, includeAbortedTransactions);
+        }
+        // Compaction may have emptied the rest of a segment, so the record at or after the offset may be in a later
+        // one.
         while (next.isPresent()) {
             LogSegment segment = next.get();
-            Optional<LogOffsetPosition> start = store.locate(segment, startOffset);
-            if (start.isPresent()) {
-                FetchDataInfo found =
-                        slice(segment, startOffset, start.get(), maxLength, minOneMessage, maxPosition(segment, bound));
-                return includeAbortedTransactions
-                        ? LogEnvironment.readingFiles(() -> withAbortedTransactions(startOffset, segment, found))
-                        : found;
+            LogOffsetPosition first = locate(segment, startOffset);
+            if (first != null) {
+                FetchDataInfo found = slice(wanted, segment, first.position, first.size);
+                return includeAbortedTransactions ? withAbortedTransactions(segment, found) : found;
             }
             next = store.segments().higherSegment(segment.baseOffset());
             if (!store.holds(segment)) {
@@ -84,34 +93,42 @@ final class LogReader {
         return empty(store.end(), includeAbortedTransactions);
     }
 
-    /** Like {@link LogSegment#read}, but from a known position. */
-    private static FetchDataInfo slice(
-            LogSegment segment,
-            long startOffset,
-            LogOffsetPosition start,
-            int maxLength,
-            boolean minOneMessage,
-            Optional<Long> maxPosition)
-            throws IOException {
-        LogOffsetMetadata at = new LogOffsetMetadata(startOffset, segment.baseOffset(), start.position);
-        int length = minOneMessage ? Math.max(maxLength, start.size) : maxLength;
-        if (maxPosition.isEmpty() || length == 0) {
-            return new FetchDataInfo(at, MemoryRecords.EMPTY);
-        }
-        int available = (int) (maxPosition.get() - start.position);
-        FileRecords records = segment.log().slice(start.position, Math.min(available, length));
-        return new FetchDataInfo(at, records, length < start.size, Optional.empty());
+    /** The first batch in a segment's file that reaches up to an offset or beyond; null if there is none. */
+    private LogOffsetPosition locate(LogSegment segment, long offset) throws IOException {
+        // The index of an older segment may have to be read from the disk too.
+        announceIfOld(segment, segment.size());
+        int from = segment.offsetIndex().lookup(offset).position;
+        announceIfOld(segment, from);
+        return LogEnvironment.readingFiles(() -> segment.log().searchForOffsetWithSize(offset, from));
     }
 
-    /** Where reading must stop in this segment; empty when the bound is below it or its position is not known. */
-    private static Optional<Long> maxPosition(LogSegment segment, LogOffsetMetadata bound) {
+    private void announceIfOld(LogSegment segment, int position) {
+        if (!store.isNearEnd(segment, position)) {
+            Blocking.begins();
+        }
+    }
+
+    /** Like {@link LogSegment#read}, but from the known position of the first batch. */
+    private FetchDataInfo slice(Wanted wanted, LogSegment segment, int position, int firstBatchBytes) {
+        LogOffsetMetadata at = new LogOffsetMetadata(wanted.startOffset(), segment.baseOffset(), position);
+        int length = wanted.minOneMessage() ? Math.max(wanted.maxLength(), firstBatchBytes) : wanted.maxLength();
+        int available = maxPosition(segment, wanted.bound()) - position;
+        if (available < 0 || length == 0) {
+            return new FetchDataInfo(at, MemoryRecords.EMPTY);
+        }
+        LogSlice records = new LogSlice(store, wanted.truncations(), segment, position, Math.min(available, length));
+        return new FetchDataInfo(at, records, length < firstBatchBytes, Optional.empty());
+    }
+
+    /** Where reading must stop in this segment; -1 when the bound is below it or its position is not known. */
+    private static int maxPosition(LogSegment segment, LogOffsetMetadata bound) {
         if (segment.baseOffset() < bound.segmentBaseOffset) {
-            return Optional.of((long) segment.size());
+            return segment.size();
         }
         if (segment.baseOffset() == bound.segmentBaseOffset && !bound.messageOffsetOnly()) {
-            return Optional.of((long) bound.relativePositionInSegment);
+            return Math.min(bound.relativePositionInSegment, segment.size());
         }
-        return Optional.empty();
+        return -1;
     }
 
     private static FetchDataInfo empty(LogOffsetMetadata at, boolean includeAbortedTransactions) {
@@ -125,7 +142,7 @@ final class LogReader {
      * @throws OffsetOutOfRangeException when the log does not hold it
      */
     LogOffsetMetadata metadataFor(long offset) {
-        return read(offset, 1, false, store.end(), false).fetchOffsetMetadata;
+        return read(offset, 0, false, store.end(), store.truncations(), false).fetchOffsetMetadata;
     }
 
     /** Like {@link #metadataFor}, or the bare offset when the log does not hold it. */
@@ -137,8 +154,7 @@ final class LogReader {
         }
     }
 
-    private FetchDataInfo withAbortedTransactions(long startOffset, LogSegment segment, FetchDataInfo found)
-            throws IOException {
+    private FetchDataInfo withAbortedTransactions(LogSegment segment, FetchDataInfo found) throws IOException {
         OffsetPosition from = new OffsetPosition(
                 found.fetchOffsetMetadata.messageOffset, found.fetchOffsetMetadata.relativePositionInSegment);
         long upperBound = segment.fetchUpperBoundOffset(from, found.records.sizeInBytes())
@@ -146,9 +162,10 @@ final class LogReader {
                         .higherSegment(segment.baseOffset())
                         .map(LogSegment::baseOffset)
                         .orElse(store.endOffset()));
-        List<FetchResponseData.AbortedTransaction> aborted = collect(startOffset, upperBound, segment).stream()
-                .map(AbortedTxn::asAbortedTransaction)
-                .toList();
+        List<FetchResponseData.AbortedTransaction> aborted =
+                LogEnvironment.readingFiles(() -> collect(from.offset, upperBound, segment)).stream()
+                        .map(AbortedTxn::asAbortedTransaction)
+                        .toList();
         return new FetchDataInfo(
                 found.fetchOffsetMetadata, found.records, found.firstEntryIncomplete, Optional.of(aborted));
     }

@@ -58,7 +58,7 @@ public final class LogScan {
         if (read instanceof MemoryRecords inMemory) {
             return inMemory;
         }
-        FileRecords onDisk = (FileRecords) read;
+        FileRecords onDisk = ((LogSlice) read).inFile();
         int needed = Math.max(bufferBytes, onDisk.sizeInBytes());
         if (buffer.capacity() < needed) {
             buffer = ByteBuffer.allocate(needed);

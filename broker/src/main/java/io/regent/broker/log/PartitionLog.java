@@ -187,7 +187,7 @@ public final class PartitionLog {
     }
 
     /**
-     * Records from {@code startOffset} on, as slices of files.
+     * Records from {@code startOffset} on: a {@link LogSlice}, or empty records. A read far from the log end calls {@link Blocking#begins}.
      *
      * @param maxLength bytes
      * @param minOneMessage whether the first batch comes whole even if it is longer than {@code maxLength}
@@ -198,12 +198,14 @@ public final class PartitionLog {
             throw new OffsetOutOfRangeException("Offset " + startOffset + " of " + topicPartition()
                     + " is out of range: the log starts at " + logStartOffset());
         }
+        int truncations = store.truncations();
         LogOffsetMetadata bound = switch (isolation) {
             case LOG_END -> store.end();
             case HIGH_WATERMARK -> watermarks.highWatermarkMetadata();
             case TXN_COMMITTED -> watermarks.lastStableMetadata();
         };
-        return reader.read(startOffset, maxLength, minOneMessage, bound, isolation == FetchIsolation.TXN_COMMITTED);
+        return reader.read(
+                startOffset, maxLength, minOneMessage, bound, truncations, isolation == FetchIsolation.TXN_COMMITTED);
     }
 
     public long logStartOffset() {

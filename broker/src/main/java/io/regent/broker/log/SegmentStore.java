@@ -6,13 +6,11 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -30,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class SegmentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
 
+    /** Readers that keep up are not further behind than this, and the page cache still has what they read. */
+    private static final int NEAR_END_BYTES = 16 * 1024 * 1024;
+
     private final TopicPartition topicPartition;
     private final String logDir;
     private final LogEnvironment environment;
@@ -45,7 +46,7 @@ public final class SegmentStore {
     private volatile boolean renaming;
     private volatile long lastFlushMs;
     private volatile int truncations;
-    private volatile RecentAppends recentAppends = RecentAppends.NONE;
+    private volatile SegmentTail tail;
 
     SegmentStore(File dir, LogConfig config, LogSegments segments, LogEnvironment environment, LoadedLog loaded) {
         this.topicPartition = LogDirNames.parse(dir);
@@ -58,6 +59,7 @@ public final class SegmentStore {
         this.config = config;
         this.recoveryPoint = loaded.recoveryPoint();
         this.end = loaded.end();
+        this.tail = new SegmentTail(environment.tails(), segments.activeSegment());
         this.lastFlushMs = environment.time().hiResClockMs();
     }
 
@@ -120,8 +122,8 @@ public final class SegmentStore {
     }
 
     /**
-     * How often the log was truncated: records appended after a truncation may be below an offset that was flushed
-     * before it.
+     * Changes before and after each truncation. Records appended after one may have positions that were read, and offsets
+     * that were flushed, before it.
      */
     int truncations() {
         return truncations;
@@ -183,13 +185,30 @@ public final class SegmentStore {
         }
     }
 
+    /** Whether reads may be answered without {@link #onDisk}, which would refuse them otherwise. */
+    boolean isReadable() {
+        return !closed && !environment.failures().hasOfflineLogDir(logDir);
+    }
+
+    SegmentTail tail() {
+        return tail;
+    }
+
+    /** Whether a position was written so recently that reading it is unlikely to wait for the disk. */
+    boolean isNearEnd(LogSegment segment, int position) {
+        LogOffsetMetadata now = end;
+        return segment.baseOffset() == now.segmentBaseOffset
+                && now.relativePositionInSegment - position <= NEAR_END_BYTES;
+    }
+
     /** Moves the log end past records that were written to the active segment. */
     void appended(long lastOffset, MemoryRecords records) {
-        LogSegment active = active();
-        int position = active.size() - records.sizeInBytes();
-        recentAppends =
-                recentAppends.and(active, new LogOffsetPosition(endOffset(), position, records.firstBatchSize()));
-        moveEnd(lastOffset + 1);
+        LogSegment active = tail.segment();
+        tail.appended(endOffset(), active.size() - records.sizeInBytes(), records.buffer());
+        end = new LogOffsetMetadata(lastOffset + 1, active.baseOffset(), active.size());
+        if (recoveryPoint > lastOffset + 1) {
+            recoveryPoint = lastOffset + 1;
+        }
     }
 
     /** Removes what was written to the active segment after the last {@link #appended}, also an incomplete batch. */
@@ -201,22 +220,10 @@ public final class SegmentStore {
         }
     }
 
-    /** The first batch of a segment that reaches up to an offset or beyond, if there is one. */
-    Optional<LogOffsetPosition> locate(LogSegment segment, long offset) throws IOException {
-        Optional<LogOffsetPosition> near = recentAppends.floor(segment, offset);
-        if (near.isPresent() && near.get().offset == offset) {
-            return near;
-        }
-        // A follower's append may hold thousands of batches, and then the index is nearer.
-        int from = Math.max(
-                near.map(append -> append.position).orElse(0),
-                segment.offsetIndex().lookup(offset).position);
-        return Optional.ofNullable(
-                LogEnvironment.readingFiles(() -> segment.log().searchForOffsetWithSize(offset, from)));
-    }
-
-    private void moveEnd(long endOffset) {
+    /** After a roll or a truncation. */
+    private void restartAt(long endOffset) {
         LogSegment active = active();
+        tail = new SegmentTail(environment.tails(), active);
         end = new LogOffsetMetadata(endOffset, active.baseOffset(), active.size());
         recoveryPoint = Math.min(recoveryPoint, endOffset);
     }
@@ -232,7 +239,7 @@ public final class SegmentStore {
         if (newOffset == active.baseOffset() && active.size() == 0) {
             // An index without room for entries asks for a roll of an empty segment (KAFKA-6388): start it afresh.
             LogSegment fresh = replaceWithEmpty(newOffset, active);
-            moveEnd(endOffset());
+            restartAt(endOffset());
             return fresh;
         }
         if (newOffset <= active.baseOffset()) {
@@ -243,7 +250,7 @@ public final class SegmentStore {
         active.onBecomeInactiveSegment();
         LogSegment fresh = open(newOffset);
         segments.add(fresh);
-        moveEnd(endOffset());
+        restartAt(endOffset());
         LOG.debug("Rolled a segment of {} at offset {}", topicPartition, newOffset);
         return fresh;
     }
@@ -287,6 +294,7 @@ public final class SegmentStore {
 
     /** @return the segments that are gone altogether */
     List<LogSegment> truncateTo(long targetOffset) throws IOException {
+        invalidateSlices();
         List<LogSegment> gone = List.copyOf(segments.filter(segment -> segment.baseOffset() > targetOffset));
         remove(gone);
         active().truncateTo(targetOffset);
@@ -297,6 +305,7 @@ public final class SegmentStore {
     /** Empties the log and lets it begin at {@code newOffset}. @return the segments that are gone */
     List<LogSegment> truncateFullyAndStartAt(long newOffset) throws IOException {
         requireOpen();
+        invalidateSlices();
         List<LogSegment> gone = List.copyOf(segments.values());
         remove(gone.subList(0, gone.size() - 1));
         replaceWithEmpty(newOffset, gone.getLast());
@@ -305,10 +314,13 @@ public final class SegmentStore {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Written under the partition log's lock only.
-    private void recordTruncation(long endOffset) {
+    private void invalidateSlices() {
         truncations++;
-        recentAppends = RecentAppends.NONE;
-        moveEnd(endOffset);
+    }
+
+    private void recordTruncation(long endOffset) {
+        restartAt(endOffset);
+        invalidateSlices();
     }
 
     /** Flushes all records below {@code offset}. Needs no lock; call {@link #markFlushed} under it afterwards. */

@@ -493,7 +493,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private boolean writeChunkOf(Exchange head) throws IOException {
         if (responseWriter == null) {
             head.sendingStarted();
-            responseWriter = new ResponseWriter(head.response().send(), context);
+            responseWriter = new ResponseWriter(head.response().send(), context, head.executor());
         }
         responseWriter.writeChunk();
         if (!responseWriter.isCompleted()) {

@@ -1,19 +1,23 @@
 package io.regent.broker.network;
 
+import io.regent.broker.log.LogSlice;
 import io.regent.broker.network.login.SecuritySettings;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.util.HashMap;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.network.ByteBufferSend;
 import org.apache.kafka.common.network.Send;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.BaseRecords;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.ResponseHeader;
 
 /**
  * A response as it is sent. The thread that has the response encodes it: that keeps the work off the event loop, and frees the
@@ -26,34 +30,100 @@ record EncodedResponse(Send send, Map<Errors, Integer> errorCounts, long heldByt
     private static final int SLICE_BYTES = 300;
 
     static EncodedResponse of(RequestContext request, AbstractResponse response) {
-        Send send = request.buildResponseSend(response);
         return response instanceof FetchResponse fetched
-                ? ofFetch(send, fetched, !SecuritySettings.hasTls(request.securityProtocol))
-                : new EncodedResponse(send, response.errorCounts(), send.size() + ResponseWriter.CHUNK_BYTES);
+                ? ofFetch(request, fetched)
+                : inOneArray(request, response, response.errorCounts());
     }
 
-    /** @param zeroCopy false for TLS, which must read the records, a chunk at a time */
-    private static EncodedResponse ofFetch(Send send, FetchResponse response, boolean zeroCopy) {
-        Map<FileChannel, Path> paths = new HashMap<>();
-        long heapBytes = send.size();
-        long copiedBytes = send.size();
+    /** A few records are copied at once. More stay in their logs until the socket takes them; this thread only waits for the disk. */
+    private static EncodedResponse ofFetch(RequestContext request, FetchResponse response) {
+        boolean encrypted = SecuritySettings.hasTls(request.securityProtocol);
+        int partitions = 0;
+        boolean failed = response.data().errorCode() != Errors.NONE.code();
+        boolean copyable = true;
+        int slices = 0;
+        long sliceBytes = 0;
+        long recordBytes = 0;
+        long zeroCopyBytes = 0;
         for (FetchResponseData.FetchableTopicResponse topic : response.data().responses()) {
             for (FetchResponseData.PartitionData partition : topic.partitions()) {
+                partitions++;
+                failed |= partition.errorCode() != Errors.NONE.code();
                 BaseRecords records = partition.records();
+                int size = records == null ? 0 : records.sizeInBytes();
+                recordBytes += size;
                 if (records != null && !(records instanceof MemoryRecords)) {
-                    heapBytes += SLICE_BYTES - records.sizeInBytes();
-                }
-                if (zeroCopy
-                        && records instanceof FileRecords file
-                        && file.sizeInBytes() >= ResponseWriter.ZERO_COPY_FROM_BYTES) {
-                    paths.put(file.channel(), file.file().toPath());
-                    copiedBytes -= file.sizeInBytes();
+                    slices++;
+                    sliceBytes += size;
+                    copyable &= records instanceof LogSlice;
+                    zeroCopyBytes +=
+                            records instanceof LogSlice && !encrypted && size >= ResponseWriter.ZERO_COPY_FROM_BYTES
+                                    ? size
+                                    : 0;
                 }
             }
         }
+        // The response itself counts too.
+        Map<Errors, Integer> errorCounts = failed ? response.errorCounts() : Map.of(Errors.NONE, partitions + 1);
+        if (copyable && recordBytes < ResponseWriter.ZERO_COPY_FROM_BYTES) {
+            return inOneArray(request, response, errorCounts);
+        }
+        loadSlices(response);
+        Send send = request.buildResponseSend(response);
+        long heapBytes = send.size() - sliceBytes + (long) slices * SLICE_BYTES;
         return new EncodedResponse(
-                paths.isEmpty() ? send : new SendFromSegments(send, paths),
-                response.errorCounts(),
-                heapBytes + Math.min(copiedBytes, ResponseWriter.CHUNK_BYTES));
+                send,
+                errorCounts,
+                heapBytes + Math.min(send.size() - zeroCopyBytes, ResponseWriter.chunkBytes(encrypted)));
+    }
+
+    private static void loadSlices(FetchResponse response) {
+        for (FetchResponseData.FetchableTopicResponse topic : response.data().responses()) {
+            for (FetchResponseData.PartitionData partition : topic.partitions()) {
+                if (partition.records() instanceof LogSlice slice) {
+                    slice.load();
+                }
+            }
+        }
+    }
+
+    private static EncodedResponse inOneArray(
+            RequestContext request, AbstractResponse response, Map<Errors, Integer> errorCounts) {
+        ResponseHeader header = request.header.toResponseHeader();
+        short version = request.apiVersion();
+        ObjectSerializationCache cache = new ObjectSerializationCache();
+        int size = header.data().size(cache, header.headerVersion())
+                + response.data().size(cache, version);
+        ArrayWriter frame = new ArrayWriter(Integer.BYTES + size);
+        frame.writeInt(size);
+        header.data().write(frame, cache, header.headerVersion());
+        response.data().write(frame, cache, version);
+        int bufferedBytes = response instanceof FetchResponse
+                ? Math.min(size, ResponseWriter.CHUNK_BYTES)
+                : ResponseWriter.CHUNK_BYTES;
+        return new EncodedResponse(new ByteBufferSend(frame.buffer().flip()), errorCounts, (long) size + bufferedBytes);
+    }
+
+    /** Writes a message with its records. */
+    private static final class ArrayWriter extends ByteBufferAccessor {
+        ArrayWriter(int size) {
+            super(ByteBuffer.allocate(size));
+        }
+
+        @Override
+        public void writeRecords(BaseRecords records) {
+            if (!(records instanceof LogSlice slice)) {
+                super.writeRecords(records);
+                return;
+            }
+            ByteBuffer frame = buffer();
+            int end = frame.position() + slice.sizeInBytes();
+            try {
+                slice.copy(0, frame.limit(end));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            frame.limit(frame.capacity()).position(end);
+        }
     }
 }

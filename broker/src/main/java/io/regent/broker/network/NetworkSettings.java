@@ -6,6 +6,7 @@ import java.util.Set;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 
@@ -44,10 +45,15 @@ public record NetworkSettings(
                 config.getInt(SocketServerConfigs.QUEUED_MAX_REQUESTS_CONFIG),
                 config.getLong(SocketServerConfigs.QUEUED_MAX_BYTES_CONFIG),
                 config.getInt(SocketServerConfigs.SOCKET_REQUEST_MAX_BYTES_CONFIG),
-                config.getInt(SocketServerConfigs.SOCKET_SEND_BUFFER_BYTES_CONFIG),
-                config.getInt(SocketServerConfigs.SOCKET_RECEIVE_BUFFER_BYTES_CONFIG),
+                bufferBytes(config, SocketServerConfigs.SOCKET_SEND_BUFFER_BYTES_CONFIG),
+                bufferBytes(config, SocketServerConfigs.SOCKET_RECEIVE_BUFFER_BYTES_CONFIG),
                 config.getInt(SocketServerConfigs.SOCKET_LISTEN_BACKLOG_SIZE_CONFIG),
                 config.getLong(SocketServerConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG));
+    }
+
+    /** A socket's buffer is fixed only if it is configured: the system lets it grow far beyond Kafka's default of 100 KB. */
+    private static int bufferBytes(AbstractConfig config, String key) {
+        return config.originals().containsKey(key) ? config.getInt(key) : Selectable.USE_DEFAULT_BUFFER_SIZE;
     }
 
     ListenerSettings listener(ListenerName name) {

@@ -9,7 +9,6 @@ import io.regent.broker.log.batch.FetchedRecordsSplitter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -34,9 +33,7 @@ class FetchedRecordsSplitterTest {
     }
 
     private MemoryRecords fetched() throws IOException {
-        FileRecords found = (FileRecords) leader.read(0, 1 << 20, FetchIsolation.LOG_END, true).records;
-        ByteBuffer bytes = ByteBuffer.allocate(found.sizeInBytes());
-        found.readInto(bytes, 0);
+        ByteBuffer bytes = TestSegment.bytesInFile(leader.read(0, 1 << 20, FetchIsolation.LOG_END, true).records);
         return MemoryRecords.readableRecords(bytes);
     }
 

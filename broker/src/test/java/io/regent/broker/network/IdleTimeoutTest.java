@@ -3,6 +3,8 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.log.LogSlice;
+import io.regent.broker.log.TestSegment;
 import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +20,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -51,8 +52,9 @@ class IdleTimeoutTest {
     @MethodSource("transports")
     void aConsumerThatReadsOneResponseForLongerThanTheIdleTimeGetsAllOfIt(SocketTransport transport)
             throws IOException {
-        try (FileRecords file = segment();
-                TestServer server = new TestServer(transport, request -> request.reply(response(file)), SETTINGS);
+        try (TestSegment file = segment();
+                TestServer server =
+                        new TestServer(transport, request -> request.reply(response(file.all())), SETTINGS);
                 TestClient consumer = new TestClient(server.port(), PIECE_BYTES)) {
             consumer.send(fetch(), 1);
             AtomicInteger pieces = new AtomicInteger();
@@ -68,8 +70,9 @@ class IdleTimeoutTest {
     @ParameterizedTest
     @MethodSource("transports")
     void aHalfClosedConsumerThatStopsReadingIsClosed(SocketTransport transport) throws IOException {
-        try (FileRecords file = segment();
-                TestServer server = new TestServer(transport, request -> request.reply(response(file)), SETTINGS);
+        try (TestSegment file = segment();
+                TestServer server =
+                        new TestServer(transport, request -> request.reply(response(file.all())), SETTINGS);
                 TestClient consumer = new TestClient(server.port(), PIECE_BYTES)) {
             consumer.send(fetch(), 1);
             consumer.shutdownOutput();
@@ -107,9 +110,10 @@ class IdleTimeoutTest {
         }
     }
 
-    private FileRecords segment() throws IOException {
-        FileRecords file = FileRecords.open(directory.resolve("log").toFile());
-        file.append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[PIECES * PIECE_BYTES])));
+    private TestSegment segment() throws IOException {
+        TestSegment file = new TestSegment(directory);
+        file.file()
+                .append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[PIECES * PIECE_BYTES])));
         return file;
     }
 
@@ -118,7 +122,7 @@ class IdleTimeoutTest {
                 .build(FETCH_VERSION);
     }
 
-    private static FetchResponse response(FileRecords records) {
+    private static FetchResponse response(LogSlice records) {
         TopicIdPartition partition = new TopicIdPartition(Uuid.ZERO_UUID, 0, "orders");
         return FetchResponse.of(
                 Errors.NONE, 0, 0, new LinkedHashMap<>(Map.of(partition, new PartitionData().setRecords(records))));

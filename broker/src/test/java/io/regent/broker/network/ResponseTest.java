@@ -3,15 +3,21 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.log.LogFixture;
+import io.regent.broker.log.LogSlice;
+import io.regent.broker.log.TestSegment;
 import io.regent.broker.network.transport.SocketTransport;
 import java.io.DataInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -29,9 +35,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.BaseRecords;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -78,23 +82,17 @@ class ResponseTest {
         return FetchResponse.of(Errors.NONE, 0, 0, partitions);
     }
 
-    private FileRecords segment(String name, int batches, int bytesPerBatch) throws IOException {
-        FileRecords file = FileRecords.open(directory.resolve(name).toFile());
+    private TestSegment segment(String name, int batches, int bytesPerBatch) throws IOException {
+        TestSegment file = new TestSegment(directory.resolve(name));
         Random random = new Random(name.hashCode());
         for (int i = 0; i < batches; i++) {
             byte[] value = new byte[bytesPerBatch];
             random.nextBytes(value);
-            file.append(MemoryRecords.withRecords(
-                    RecordBatch.MAGIC_VALUE_V2, i, Compression.NONE, new SimpleRecord(1000L + i, value)));
+            LogFixture.append(
+                    file.log(), MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1000L + i, value)));
         }
-        file.flush();
-        return file;
-    }
 
-    private static ByteBuffer bytesOf(FileRecords records) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(records.sizeInBytes());
-        records.readInto(bytes, 0);
-        return bytes;
+        return file;
     }
 
     private static Records recordsIn(FetchResponse response, TopicPartition partition, short version) {
@@ -104,13 +102,13 @@ class ResponseTest {
     @ParameterizedTest
     @MethodSource("transports")
     void recordsOfAFileArriveByteForByteAndTheFileStaysOpen(SocketTransport transport) throws IOException {
-        try (FileRecords file = segment("log", 40, 100_000);
-                FileRecords other = segment("other", 3, 10)) {
-            FileRecords slice = file.slice(file.sizeInBytes() / 4 / 10 * 10, 2_345_678);
-            ByteBuffer expected = bytesOf(slice);
+        try (TestSegment file = segment("log", 40, 100_000);
+                TestSegment other = segment("other", 3, 10)) {
+            LogSlice slice = file.slice(file.file().sizeInBytes() / 4 / 10 * 10, 2_345_678);
+            ByteBuffer expected = TestSegment.bytesInFile(slice);
             MemoryRecords inMemory = MemoryRecords.withRecords(
                     Compression.NONE, new SimpleRecord("in memory".getBytes(StandardCharsets.UTF_8)));
-            RequestHandler handler = request -> request.reply(response(slice, inMemory, other));
+            RequestHandler handler = request -> request.reply(response(slice, inMemory, other.all()));
             try (TestServer server = new TestServer(transport, handler, Map.of());
                     TestClient client = server.connect()) {
                 for (int i = 0; i < 3; i++) {
@@ -120,7 +118,7 @@ class ResponseTest {
                     assertThat(recordsIn(fetched, SECOND, FETCH_VERSION)).isEqualTo(inMemory);
                 }
             }
-            assertThat(file.channel().isOpen()).isTrue();
+            assertThat(file.file().channel().isOpen()).isTrue();
         }
     }
 
@@ -128,9 +126,9 @@ class ResponseTest {
     @MethodSource("transports")
     void aTransferKeepsItsFileWhenTheSegmentIsRemovedAndItsDescriptorReused(SocketTransport transport)
             throws IOException {
-        FileRecords file = segment("log", 40, 100_000);
-        ByteBuffer expected = bytesOf(file);
-        try (TestServer server = new TestServer(transport, request -> request.reply(response(file)), Map.of());
+        TestSegment file = segment("log", 40, 100_000);
+        ByteBuffer expected = TestSegment.bytesInFile(file.all());
+        try (TestServer server = new TestServer(transport, request -> request.reply(response(file.all())), Map.of());
                 Socket slow = new Socket()) {
             slow.setReceiveBufferSize(16 * 1024);
             slow.setSoTimeout(20_000);
@@ -140,10 +138,10 @@ class ResponseTest {
             DataInputStream in = new DataInputStream(slow.getInputStream());
             byte[] frame = new byte[in.readInt()];
 
-            file.deleteIfExists();
-            try (FileRecords successor = segment("successor", 40, 100_000)) {
+            file.log().delete();
+            try (TestSegment successor = segment("successor", 40, 100_000)) {
                 in.readFully(frame);
-                assertThat(bytesOf(successor)).isNotEqualTo(expected);
+                assertThat(TestSegment.bytesInFile(successor.all())).isNotEqualTo(expected);
             }
 
             FetchResponse fetched = (FetchResponse) AbstractResponse.parseResponse(ByteBuffer.wrap(frame), header);
@@ -155,26 +153,59 @@ class ResponseTest {
     @ParameterizedTest
     @MethodSource("transports")
     void anotherFileUnderTheSegmentsNameIsNotSent(SocketTransport transport) throws IOException {
-        try (FileRecords file = segment("log", 4, 100_000);
-                FileRecords cleaned = segment("cleaned", 4, 100_000)) {
-            FileRecords slice = file.slice(0, file.sizeInBytes());
-            file.renameTo(directory.resolve("deleted").toFile());
-            cleaned.renameTo(slice.file());
+        try (TestSegment file = segment("log", 4, 100_000);
+                TestSegment cleaned = segment("cleaned", 4, 100_000)) {
+            LogSlice slice = file.all();
+            ByteBuffer expected = TestSegment.bytesInFile(slice);
+            // As after the cleaner has run twice: the segment has left its log, and its name is used again.
+            File name = file.file().file();
+            file.log().store().segments().add(cleaned.log().store().active());
+            Files.move(
+                    cleaned.log().store().active().log().file().toPath(),
+                    name.toPath(),
+                    StandardCopyOption.REPLACE_EXISTING);
             try (TestServer server = new TestServer(transport, request -> request.reply(response(slice)), Map.of());
                     TestClient client = server.connect()) {
                 FetchResponse fetched = (FetchResponse) client.call(fetch(FETCH_VERSION), 1);
 
                 assertThat(((MemoryRecords) recordsIn(fetched, PARTITION, FETCH_VERSION)).buffer())
-                        .isEqualTo(bytesOf(file));
+                        .isEqualTo(expected);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
+    void slicesFromMemoryAndFromFilesKeepTheirOrder(SocketTransport transport) throws IOException {
+        try (TestSegment kept = segment("kept", 3, 10_000);
+                TestSegment inFile = segment("file", 8, 50_000)) {
+            Random random = new Random(1);
+            LogSlice[] slices = new LogSlice[60];
+            Arrays.setAll(
+                    slices,
+                    i -> random.nextBoolean()
+                            ? kept.slice(i, 1 + random.nextInt(29_000))
+                            : inFile.slice(i, 1 + random.nextInt(90_000)));
+            try (TestServer server = new TestServer(transport, request -> request.reply(response(slices)), Map.of());
+                    TestClient client = server.connect()) {
+                FetchResponse fetched = (FetchResponse) client.call(fetch(FETCH_VERSION), 1);
+
+                List<FetchResponseData.PartitionData> partitions =
+                        fetched.data().responses().getFirst().partitions();
+                assertThat(partitions).hasSameSizeAs(slices);
+                for (int i = 0; i < slices.length; i++) {
+                    assertThat(((MemoryRecords) partitions.get(i).records()).buffer())
+                            .isEqualTo(TestSegment.bytesInFile(slices[i]));
+                }
             }
         }
     }
 
     @Test
     void anUnreadResponseCountsItsSlicesButNotTheirRecords() throws IOException {
-        try (FileRecords file = segment("log", 1, 100_000)) {
+        try (TestSegment file = segment("log", 1, 100_000)) {
             BaseRecords[] slices = new BaseRecords[1_000];
-            Arrays.fill(slices, file);
+            Arrays.fill(slices, file.all());
             RequestContext request = new RequestContext(
                     new RequestHeader(ApiKeys.FETCH, FETCH_VERSION, "slow", 1),
                     "connection",
@@ -192,9 +223,9 @@ class ResponseTest {
 
     @Test
     void recordsThatWereTruncatedMeanwhileCloseTheConnectionInsteadOfSendingOthers() throws IOException {
-        try (FileRecords file = segment("log", 10, 1000)) {
-            FileRecords slice = file.slice(0, file.sizeInBytes());
-            file.truncateTo(100);
+        try (TestSegment file = segment("log", 10, 1000)) {
+            LogSlice slice = file.all();
+            file.log().truncateTo(1);
             try (TestServer server = TestServer.start(request -> request.reply(response(slice)));
                     TestClient client = server.connect()) {
                 client.send(fetch(FETCH_VERSION), 1);

@@ -9,6 +9,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.DefaultFileRegion;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
+import io.regent.broker.log.LogFixture;
+import io.regent.broker.log.TestSegment;
 import io.regent.broker.network.transport.OutboundSizeEstimator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,16 +18,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.common.compress.Compression;
+import java.util.Queue;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.apache.kafka.common.network.Send;
-import org.apache.kafka.common.record.FileRecords;
-import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +34,8 @@ class ResponseWriterTest {
     private final EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
     private final ChannelHandlerContext context = channel.pipeline().lastContext();
 
+    private final Queue<Runnable> reads = new ArrayDeque<>();
+
     private List<Object> written() {
         channel.flush();
         List<Object> messages = new ArrayList<>();
@@ -45,15 +45,20 @@ class ResponseWriterTest {
         return messages;
     }
 
-    private static Send fromSegment(FileRecords file) {
-        return new SendFromSegments(
-                file.toSend(), new HashMap<>(Map.of(file.channel(), file.file().toPath())));
+    private ResponseWriter writer(Send send) {
+        return new ResponseWriter(send, context, reads::add);
+    }
+
+    private TestSegment segment(int valueBytes) {
+        TestSegment segment = new TestSegment(directory);
+        LogFixture.append(segment.log(), "v".repeat(valueBytes));
+        return segment;
     }
 
     @Test
     void aChunkOfMemoryIsBoundedHoweverLargeTheResponse() throws IOException {
         byte[] bytes = new byte[3 * ResponseWriter.CHUNK_BYTES + 17];
-        ResponseWriter writer = new ResponseWriter(new ByteBufferSend(ByteBuffer.wrap(bytes)), context);
+        ResponseWriter writer = writer(new ByteBufferSend(ByteBuffer.wrap(bytes)));
         int total = 0;
         while (!writer.isCompleted()) {
             writer.writeChunk();
@@ -69,36 +74,35 @@ class ResponseWriterTest {
 
     @Test
     void recordsInAFileAreHandedToTheKernelAndTheFileOutlivesThem() throws IOException {
-        try (FileRecords file = FileRecords.open(directory.resolve("log").toFile())) {
-            file.append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1_000_000])));
-            Send send = fromSegment(file);
-            ResponseWriter writer = new ResponseWriter(send, context);
+        try (TestSegment segment = segment(1_000_000)) {
+            ResponseWriter writer = writer(segment.all().toSend());
             List<Object> messages = new ArrayList<>();
             while (!writer.isCompleted()) {
                 writer.writeChunk();
                 messages.addAll(written());
             }
+
             assertThat(messages).singleElement().isInstanceOf(DefaultFileRegion.class);
             DefaultFileRegion region = (DefaultFileRegion) messages.get(0);
-            assertThat(region.count()).isEqualTo(file.sizeInBytes());
-            assertThat(OutboundSizeEstimator.ESTIMATOR.size(region)).isEqualTo(file.sizeInBytes());
+            assertThat(region.count()).isEqualTo(segment.file().sizeInBytes());
+            assertThat(OutboundSizeEstimator.ESTIMATOR.size(region))
+                    .isEqualTo(segment.file().sizeInBytes());
             assertThat(ReferenceCountUtil.release(region)).isTrue();
-            assertThat(file.channel().isOpen()).isTrue();
+            assertThat(segment.file().channel().isOpen()).isTrue();
         }
     }
 
     @Test
     void eachWriteChecksThatTheLogWasNotTruncated() throws IOException {
-        try (FileRecords file = FileRecords.open(directory.resolve("log").toFile())) {
-            file.append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1_000])));
-            new ResponseWriter(fromSegment(file), context).writeChunk();
+        try (TestSegment segment = segment(100_000)) {
+            writer(segment.all().toSend()).writeChunk();
             DefaultFileRegion region = (DefaultFileRegion) written().get(0);
             WritableByteChannel slow = Channels.newChannel(new ByteArrayOutputStream());
             assertThat(region.transferTo(slow, 0)).isPositive();
             assertThat(region.position()).isZero();
 
-            // The file still has bytes for another write, but not for the whole region.
-            file.truncateTo(file.sizeInBytes() - 1);
+            segment.log().truncateTo(0);
+            LogFixture.append(segment.log(), "w".repeat(100_000));
 
             assertThatThrownBy(() -> region.transferTo(slow, 0)).isInstanceOf(IOException.class);
             assertThatThrownBy(region::position).isInstanceOf(IOException.class);
@@ -108,18 +112,52 @@ class ResponseWriterTest {
 
     @Test
     void aRegionHasItsOwnDescriptorUntilItIsReleased() throws IOException {
-        FileRecords file = FileRecords.open(directory.resolve("log").toFile());
-        MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1_000]));
-        file.append(records);
-        new ResponseWriter(fromSegment(file), context).writeChunk();
+        TestSegment segment = segment(100_000);
+        ByteBuffer expected = TestSegment.bytesInFile(segment.all());
+        writer(segment.all().toSend()).writeChunk();
         DefaultFileRegion region = (DefaultFileRegion) written().get(0);
 
-        file.deleteIfExists();
+        segment.log().delete();
 
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         region.transferTo(Channels.newChannel(sent), 0);
-        assertThat(ByteBuffer.wrap(sent.toByteArray())).isEqualTo(records.buffer());
+        assertThat(ByteBuffer.wrap(sent.toByteArray())).isEqualTo(expected);
         region.release();
         assertThat(region.isOpen()).isFalse();
+    }
+
+    @Test
+    void aFileIsReadByTheExecutorWhileTheChannelIsPaused() throws IOException {
+        try (TestSegment segment = segment(50_000)) {
+            ResponseWriter writer = writer(segment.all().toSend());
+            writer.writeChunk();
+            assertThat(written()).isEmpty();
+            assertThat(channel.isWritable()).isFalse();
+            assertThat(writer.isCompleted()).isFalse();
+
+            reads.remove().run();
+            channel.runPendingTasks();
+
+            ByteBuf chunk = (ByteBuf) written().getFirst();
+            assertThat(chunk.nioBuffer()).isEqualTo(TestSegment.bytesInFile(segment.all()));
+            chunk.release();
+            assertThat(channel.isWritable()).isTrue();
+            assertThat(writer.isCompleted()).isTrue();
+        }
+    }
+
+    @Test
+    void aChunkWhoseLogIsTruncatedBeforeItIsReadIsNotSent() throws IOException {
+        try (TestSegment segment = segment(50_000)) {
+            ResponseWriter writer = writer(segment.all().toSend());
+            writer.writeChunk();
+            segment.log().truncateTo(0);
+
+            reads.remove().run();
+            channel.runPendingTasks();
+
+            assertThat(written()).isEmpty();
+            assertThatThrownBy(writer::writeChunk).hasMessageContaining("truncated");
+        }
     }
 }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.log.TestSegment;
 import io.regent.broker.network.transport.SocketTransport;
 import io.regent.broker.security.TestCertificates;
 import java.io.EOFException;
@@ -34,7 +35,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -157,16 +157,17 @@ class TlsListenerTest {
         byte[] value = new byte[32 << 20];
         new Random(1).nextBytes(value);
         MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value));
-        try (FileRecords file = FileRecords.open(directory.resolve("log").toFile());
+        try (TestSegment segment = new TestSegment(directory);
                 SecuredServer server = new SecuredServer(SSL, Map.of(), transport, unused -> {});
                 JavaClient client = server.connect(Map.of())) {
-            file.append(records);
+            segment.file().append(records);
             CountDownLatch replied = new CountDownLatch(1);
             server.handleWith(request -> {
                 request.reply(new FetchResponse(new FetchResponseData()
                         .setResponses(List.of(new FetchResponseData.FetchableTopicResponse()
                                 .setTopic("topic")
-                                .setPartitions(List.of(new FetchResponseData.PartitionData().setRecords(file)))))));
+                                .setPartitions(
+                                        List.of(new FetchResponseData.PartitionData().setRecords(segment.all())))))));
                 replied.countDown();
             });
 

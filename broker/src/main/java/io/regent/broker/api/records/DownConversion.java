@@ -1,5 +1,6 @@
 package io.regent.broker.api.records;
 
+import io.regent.broker.log.LogSlice;
 import io.regent.broker.replica.TopicTraffic;
 import java.util.Iterator;
 import java.util.Map;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.BaseRecords;
 import org.apache.kafka.common.record.FileLogInputStream.FileChannelRecordBatch;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -110,13 +110,16 @@ record DownConversion(
             short version,
             FetchRequest.PartitionData requested,
             Room room) {
-        if (!(partition.records() instanceof FileRecords stored)) {
+        if (!(partition.records() instanceof LogSlice stored)) {
             return Errors.NONE;
         }
         byte format = version > LAST_WITH_FORMAT_0 ? RecordBatch.MAGIC_VALUE_V1 : RecordBatch.MAGIC_VALUE_V0;
         try {
-            partition.setRecords(
-                    converted(id.topic(), new ConvertedPiece.Source(stored, requested.fetchOffset, format), room));
+            partition.setRecords(converted(
+                    id.topic(),
+                    stored,
+                    new ConvertedPiece.Source(stored.inFile(), requested.fetchOffset, format),
+                    room));
             return Errors.NONE;
         } catch (UnsupportedCompressionTypeException | CorruptRecordException e) {
             return Errors.forException(e);
@@ -127,11 +130,11 @@ record DownConversion(
         }
     }
 
-    private BaseRecords converted(String topic, ConvertedPiece.Source source, Room room) {
+    private BaseRecords converted(String topic, LogSlice stored, ConvertedPiece.Source source, Room room) {
         Iterator<FileChannelRecordBatch> batches = source.stored().batchIterator();
         if (!batches.hasNext()) {
             // The beginning of a batch tells the client that its limit is too low.
-            return source.stored();
+            return stored;
         }
         int start = batches.next().position();
         int firstBatchBytes = source.convert(start, 1).size();

@@ -2,6 +2,7 @@ package io.regent.broker.log.manager;
 
 import io.regent.broker.log.FollowerAppend;
 import io.regent.broker.log.LogMaintenance;
+import io.regent.broker.log.LogSlice;
 import io.regent.broker.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -98,7 +98,7 @@ public final class FutureLog {
             return already;
         }
         ByteBuffer buffer = ByteBuffer.allocate(records.sizeInBytes());
-        ((FileRecords) records).readInto(buffer, 0);
+        ((LogSlice) records).inFile().readInto(buffer, 0);
         return MemoryRecords.readableRecords(buffer);
     }
 

@@ -3,6 +3,7 @@ package io.regent.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.log.TestSegment;
 import io.regent.broker.network.RequestServer;
 import io.regent.broker.network.TestClient;
 import io.regent.broker.network.TestServer;
@@ -60,7 +61,7 @@ class DownConversionTest {
     @TempDir
     Path directory;
 
-    private final List<FileRecords> logs = new CopyOnWriteArrayList<>();
+    private final List<TestSegment> logs = new CopyOnWriteArrayList<>();
     private final TopicTraffic traffic = new TopicTraffic();
     private final PieceCache cache = new PieceCache(CACHE_BYTES);
     private final ExecutorService converters = Executors.newSingleThreadExecutor();
@@ -81,7 +82,10 @@ class DownConversionTest {
             var requested = body.fetchData(Map.of());
             LinkedHashMap<TopicIdPartition, PartitionData> read = new LinkedHashMap<>();
             requested.forEach((id, wanted) -> read.put(
-                    id, new PartitionData().setPartitionIndex(id.partition()).setRecords(logs.get(id.partition()))));
+                    id,
+                    new PartitionData()
+                            .setPartitionIndex(id.partition())
+                            .setRecords(logs.get(id.partition()).all())));
             FetchResponse response = FetchResponse.of(Errors.NONE, 0, 0, read);
             conversion.adapt(response, body.version(), body.maxBytes(), requested);
             request.reply(response);
@@ -89,13 +93,11 @@ class DownConversionTest {
     }
 
     @AfterEach
-    void stop() throws IOException {
+    void stop() {
         server.close();
         converters.close();
         traffic.close();
-        for (FileRecords log : logs) {
-            log.closeHandlers();
-        }
+        logs.forEach(TestSegment::close);
     }
 
     @ParameterizedTest
@@ -144,7 +146,7 @@ class DownConversionTest {
         for (int partition = 0; partition < 10; partition++) {
             log(batch(0, 1_000, 1, Compression.NONE));
         }
-        int maxBytes = 10 * logs.getFirst().sizeInBytes();
+        int maxBytes = 10 * logs.getFirst().file().sizeInBytes();
 
         List<PartitionData> partitions = fetch(3, maxBytes, 0);
 
@@ -252,11 +254,10 @@ class DownConversionTest {
     }
 
     private FileRecords log(MemoryRecords first) throws IOException {
-        FileRecords log =
-                FileRecords.open(directory.resolve(logs.size() + ".log").toFile());
-        log.append(first);
+        TestSegment log = new TestSegment(directory.resolve("dir" + logs.size()));
+        log.file().append(first);
         logs.add(log);
-        return log;
+        return log.file();
     }
 
     private static MemoryRecords batch(long offset, int count, int valueBytes, Compression compression) {

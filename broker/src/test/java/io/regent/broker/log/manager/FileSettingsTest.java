@@ -12,6 +12,7 @@ import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.FollowerAppend;
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.TestSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -34,7 +35,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.CompressionType;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.EndTransactionMarker;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
@@ -259,10 +259,8 @@ class FileSettingsTest {
         PartitionLog replica = follower.log(ORDERS);
         List<Long> ends = new ArrayList<>();
         while (replica.logEndOffset() < end) {
-            FileRecords found = (FileRecords)
-                    log().read(replica.logEndOffset(), 1 + random.nextInt(3000), FetchIsolation.LOG_END, true).records;
-            ByteBuffer buffer = ByteBuffer.allocate(found.sizeInBytes());
-            found.readInto(buffer, 0);
+            ByteBuffer buffer = TestSegment.bytesInFile(
+                    log().read(replica.logEndOffset(), 1 + random.nextInt(3000), FetchIsolation.LOG_END, true).records);
             MemoryRecords records = MemoryRecords.readableRecords(buffer);
             FollowerAppend.append(
                     replica,

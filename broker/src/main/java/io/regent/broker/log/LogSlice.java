@@ -1,0 +1,185 @@
+package io.regent.broker.log;
+
+import java.io.EOFException;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import org.apache.kafka.common.network.TransferableChannel;
+import org.apache.kafka.common.record.AbstractRecords;
+import org.apache.kafka.common.record.ConvertedRecords;
+import org.apache.kafka.common.record.FileRecords;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.Records;
+import org.apache.kafka.common.utils.AbstractIterator;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.log.LogSegment;
+
+/**
+ * What a read of a log returns: a range of a segment. It holds no bytes; they are taken from the {@link TailCache} or the file when they are
+ * sent. Immutable; any thread.
+ *
+ * <p>After a truncation, other records may be appended at the same positions. So a slice is valid only until its log is truncated.
+ */
+public final class LogSlice extends AbstractRecords {
+    /** A read that takes longer than this did not come from the page cache. */
+    private static final long PAGE_CACHE_NS = 20_000;
+
+    private static final Path DISCARD = Path.of("/dev/null");
+
+    /** A channel that has better ways to send a slice than a transfer from its file. */
+    public interface Sink {
+        /** Takes up to {@code length} bytes from the slice's byte {@code skipped} on, and returns how many. */
+        int write(LogSlice slice, int skipped, int length) throws IOException;
+    }
+
+    private final SegmentStore store;
+    private final int truncations;
+    private final LogSegment segment;
+    private final int position;
+    private final int size;
+
+    /** @param truncations the store's count before anything else of it was read */
+    LogSlice(SegmentStore store, int truncations, LogSegment segment, int position, int size) {
+        this.store = store;
+        this.truncations = truncations;
+        this.segment = segment;
+        this.position = position;
+        this.size = size;
+    }
+
+    /** Where it begins in the segment's file. */
+    public int position() {
+        return position;
+    }
+
+    @Override
+    public int sizeInBytes() {
+        return size;
+    }
+
+    /** Makes no system call. */
+    public void requireUntruncated() throws IOException {
+        if (store.truncations() != truncations) {
+            throw truncated();
+        }
+    }
+
+    private EOFException truncated() {
+        return new EOFException("The log of " + store.topicPartition() + " was truncated after it was read");
+    }
+
+    /** As {@link #copy}, but never reads the file. False if the bytes are not in memory; the target's content is arbitrary then. */
+    public boolean copyFromMemory(int skipped, ByteBuffer target) throws IOException {
+        SegmentTail tail = store.tail();
+        boolean copied = tail.segment() == segment && tail.copy(position + skipped, target);
+        requireUntruncated();
+        return copied;
+    }
+
+    /**
+     * Fills what remains of {@code target}, from the slice's byte {@code skipped} on. The target's position stays. May wait for the disk.
+     *
+     * @throws IOException if the log was truncated
+     * @throws KafkaStorageException if the file cannot be read
+     */
+    public void copy(int skipped, ByteBuffer target) throws IOException {
+        if (copyFromMemory(skipped, target)) {
+            return;
+        }
+        ByteBuffer rest = target.slice();
+        store.onDisk("reading", () -> Utils.readFully(segment.log().channel(), rest, position + skipped));
+        if (rest.hasRemaining()) {
+            throw truncated();
+        }
+        requireUntruncated();
+    }
+
+    /**
+     * Waits until old records are in the page cache, so that whoever sends them need not wait for the disk. Passing them to /dev/null copies
+     * nothing, but still costs a fifth of sending them. So the last byte is tried first.
+     */
+    public void load() {
+        if (size == 0 || store.isNearEnd(segment, position)) {
+            return;
+        }
+        FileChannel file = segment.log().channel();
+        store.onDisk("reading", () -> {
+            ByteBuffer last = ByteBuffer.allocate(1);
+            long beganNs = System.nanoTime();
+            file.read(last, position + size - 1L);
+            if (System.nanoTime() - beganNs > PAGE_CACHE_NS) {
+                discard(file);
+            }
+        });
+    }
+
+    private void discard(FileChannel file) {
+        try (FileChannel nowhere = FileChannel.open(DISCARD, StandardOpenOption.WRITE)) {
+            file.transferTo(position, size, nowhere);
+        } catch (IOException notLoaded) {
+            // Such as on a system without that device. Sending reads the records, and reports any lasting failure.
+        }
+    }
+
+    /**
+     * Opens the segment's file once more, for a caller that needs it to stay open. The caller closes it.
+     *
+     * @return empty if that fails, or if the name may belong to another file, as after a deletion or a replacement by the cleaner
+     */
+    public Optional<FileChannel> openFile() {
+        FileRecords records = segment.log();
+        File name = records.file();
+        FileChannel own;
+        try {
+            own = FileChannel.open(name.toPath());
+        } catch (IOException unavailable) {
+            return Optional.empty();
+        }
+        // Another file gets the name only after this segment has got a new one, has left its log, or was closed.
+        if (name.equals(records.file())
+                && store.holds(segment)
+                && records.channel().isOpen()) {
+            return Optional.of(own);
+        }
+        Utils.closeQuietly(own, "a segment's file");
+        return Optional.empty();
+    }
+
+    /** The same range, for going through its batches. It is read from the file, and is not guarded against truncations. */
+    public FileRecords inFile() {
+        return store.onDisk("reading", () -> segment.log().slice(position, size));
+    }
+
+    @Override
+    public int writeTo(TransferableChannel channel, int skipped, int length) throws IOException {
+        return channel instanceof Sink sink
+                ? sink.write(this, skipped, length)
+                : inFile().writeTo(channel, skipped, length);
+    }
+
+    @Override
+    public Iterable<? extends RecordBatch> batches() {
+        return inFile().batches();
+    }
+
+    @Override
+    public AbstractIterator<? extends RecordBatch> batchIterator() {
+        return inFile().batchIterator();
+    }
+
+    @Override
+    public ConvertedRecords<? extends Records> downConvert(byte toMagic, long firstOffset, Time time) {
+        return inFile().downConvert(toMagic, firstOffset, time);
+    }
+
+    @Override
+    public String toString() {
+        return "LogSlice(" + size + " bytes at " + position + " of "
+                + segment.log().file() + ")";
+    }
+}

@@ -1,0 +1,101 @@
+package io.regent.broker.log;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.record.DefaultRecordBatch;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.Records;
+import org.apache.kafka.storage.internals.log.LogSegment;
+
+/**
+ * The newest batches of a log's active segment, as far as the {@link TailCache} still has them. Appends come under the log's lock; any thread
+ * may read. A roll or a truncation starts a new one, so what it knows of a position never changes.
+ */
+final class SegmentTail {
+    /** Copying a larger append costs more than its readers save. */
+    static final int MAX_KEPT_BYTES = 32 * 1024;
+
+    /** How far a reader looks back. Beyond that, the offset index and the file are faster. */
+    static final int MAX_BATCHES = 256;
+
+    private final TailCache cache;
+    private final LogSegment segment;
+
+    private volatile long newest = TailCache.NONE;
+
+    SegmentTail(TailCache cache, LogSegment segment) {
+        this.cache = cache;
+        this.segment = segment;
+    }
+
+    LogSegment segment() {
+        return segment;
+    }
+
+    /**
+     * Notes whole batches that were written to the segment, and copies them if they are small.
+     *
+     * @param fromOffset the log end before them
+     * @param position where they begin in the segment
+     */
+    void appended(long fromOffset, int position, ByteBuffer batches) {
+        boolean keep = batches.remaining() <= MAX_KEPT_BYTES;
+        long address = newest;
+        long offset = fromOffset;
+        int index = batches.position();
+        while (index < batches.limit()) {
+            int size = Records.LOG_OVERHEAD + batches.getInt(index + Records.SIZE_OFFSET);
+            address = cache.add(address, offset, position + index - batches.position(), batches, index, size, keep);
+            offset = lastOffset(batches, index) + 1;
+            index += size;
+        }
+        newest = address;
+    }
+
+    /** Before format 2, a batch begins with its last offset. */
+    private static long lastOffset(ByteBuffer batches, int index) {
+        long offset = batches.getLong(index + Records.OFFSET_OFFSET);
+        return batches.get(index + Records.MAGIC_OFFSET) < RecordBatch.MAGIC_VALUE_V2
+                ? offset
+                : offset + batches.getInt(index + DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET);
+    }
+
+    /** The first batch that reaches up to an offset below the log end, or beyond it. Null if it is not known here. */
+    TailCache.Entry locate(long offset) {
+        long address = newest;
+        for (int i = 0; i < MAX_BATCHES; i++) {
+            TailCache.Entry entry = cache.entry(address);
+            if (entry == null || entry.fromOffset() <= offset) {
+                return entry;
+            }
+            address = entry.previous();
+        }
+        return null;
+    }
+
+    /**
+     * Fills what remains of {@code target} with the segment's bytes from a position on; they must be below the log end. The target's position stays.
+     *
+     * @return false if some of them are not in memory; the target's content is arbitrary then
+     */
+    boolean copy(int position, ByteBuffer target) {
+        int end = position + target.remaining();
+        long address = newest;
+        for (int i = 0; i < MAX_BATCHES; i++) {
+            TailCache.Entry entry = cache.entry(address);
+            if (entry == null) {
+                return false;
+            }
+            int from = Math.max(position, entry.position());
+            int length = Math.min(end, entry.position() + entry.size()) - from;
+            int index = target.position() + from - position;
+            if (length > 0 && !(entry.kept() && cache.copy(address, from - entry.position(), target, index, length))) {
+                return false;
+            }
+            if (entry.position() <= position) {
+                return true;
+            }
+            address = entry.previous();
+        }
+        return false;
+    }
+}

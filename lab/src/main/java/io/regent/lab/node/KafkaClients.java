@@ -4,6 +4,7 @@ import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerProbe;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -57,12 +58,17 @@ public record KafkaClients(String bootstrap, ClientSettings connection) {
      * @throws CommandFailure if the request fails or times out
      */
     public static <T> T await(KafkaFuture<T> future, String action) {
+        return await(future, action, Duration.ofSeconds(ADMIN_TIMEOUT_S));
+    }
+
+    /** The same, for a request that may take longer. */
+    public static <T> T await(KafkaFuture<T> future, String action, Duration timeout) {
         try {
-            return future.get(ADMIN_TIMEOUT_S, TimeUnit.SECONDS);
+            return future.get(timeout.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new CommandFailure("cannot " + action + ": " + e.getCause().getMessage(), e);
         } catch (TimeoutException e) {
-            throw new CommandFailure("cannot " + action + " within " + ADMIN_TIMEOUT_S + " s", e);
+            throw new CommandFailure("cannot " + action + " within " + timeout.toSeconds() + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure("interrupted while trying to " + action, e);

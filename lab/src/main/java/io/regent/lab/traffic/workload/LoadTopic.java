@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
@@ -37,11 +38,35 @@ record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
         }
         // A follower that left the ISR would make writes cheaper.
         NewTopic topic = new NewTopic(name, replicas).configs(Map.of("min.insync.replicas", Integer.toString(brokers)));
-        try (Admin admin = cluster.clients().admin(Map.of("retry.backoff.ms", 20, "retry.backoff.max.ms", 200))) {
-            Uuid id = KafkaClients.await(admin.createTopics(List.of(topic)).topicId(name), "create a topic");
-            KafkaClients.await(admin.listOffsets(ends).all(), "reach the leaders of a new topic");
+        try (Admin admin = admin(cluster)) {
+            Uuid id = await(admin.createTopics(List.of(topic)).topicId(name), "create a topic");
+            Waiting.untilNo(Waiting.FOR_TOPICS, () -> {
+                try {
+                    await(admin.listOffsets(ends).all(), "reach the leaders of a new topic");
+                    return Optional.empty();
+                } catch (CommandFailure e) {
+                    // The client does not retry when it asks a broker that has not heard of the topic yet.
+                    return Optional.of(e.getMessage());
+                }
+            });
             return new LoadTopic(cluster, name, id, partitions);
         }
+    }
+
+    private static Admin admin(OwnCluster cluster) {
+        int timeoutMs = Math.toIntExact(Waiting.FOR_TOPICS.toMillis());
+        return cluster.clients()
+                .admin(Map.of(
+                        "request.timeout.ms",
+                        timeoutMs,
+                        "default.api.timeout.ms",
+                        timeoutMs,
+                        "retry.backoff.max.ms",
+                        200));
+    }
+
+    private static <T> T await(KafkaFuture<T> future, String action) {
+        return KafkaClients.await(future, action, Waiting.FOR_TOPICS);
     }
 
     InetSocketAddress leaderOf(int partition) {
@@ -76,8 +101,8 @@ record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
 
     /** Waits until the files are gone, so that the next measurement does not pay for this. */
     void delete() {
-        try (Admin admin = cluster.clients().admin(Map.of())) {
-            KafkaClients.await(admin.deleteTopics(List.of(name)).all(), "delete a topic");
+        try (Admin admin = admin(cluster)) {
+            await(admin.deleteTopics(List.of(name)).all(), "delete a topic");
         }
         Waiting.untilNo(
                 Waiting.FOR_TOPICS,

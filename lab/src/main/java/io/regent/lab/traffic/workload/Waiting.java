@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 /** Waits for what brokers do in the background. Any thread. */
 final class Waiting {
-    /** Kafka may need a minute to create or delete thousands of replicas on a busy machine. */
-    static final Duration FOR_TOPICS = Duration.ofMinutes(2);
+    /** Kafka may need minutes to create or delete thousands of replicas on a busy machine. */
+    static final Duration FOR_TOPICS = Duration.ofMinutes(5);
 
     private static final Duration POLL = Duration.ofMillis(50);
 

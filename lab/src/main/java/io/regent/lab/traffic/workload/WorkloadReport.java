@@ -165,7 +165,9 @@ final class WorkloadReport {
         if (value == Figure.NOT_SUSTAINED) {
             return "not sustained";
         }
-        return value < 100 ? String.format(Locale.ROOT, "%.1f", value) : Numbers.rounded(value);
+        return value < 100 && value != Math.rint(value)
+                ? String.format(Locale.ROOT, "%.1f", value)
+                : Numbers.rounded(value);
     }
 
     private Fields fields(Workload workload) {

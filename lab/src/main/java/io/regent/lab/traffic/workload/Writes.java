@@ -64,6 +64,7 @@ record Writes(
     String description() {
         return Numbers.count(connections, "connection") + ", a request has " + Numbers.count(records, "record") + " of "
                 + valueBytes + " B" + (codec == CompressionType.NONE ? "" : " in " + codec.name) + " for "
-                + (batches == 1 ? "" : "each of ") + batches + " of " + Numbers.count(partitions, "partition");
+                + (partitions == 1 ? "" : (batches == 1 ? "" : "each of ") + batches + " of ")
+                + Numbers.count(partitions, "partition");
     }
 }

@@ -33,7 +33,7 @@ class WorkloadReportTest {
         assertThat(ReportText.cells(whole()))
                 .contains(
                         "throughput, a second|9,000|4,500|-|2.00",
-                        "brokers' processor time for a request, µs|100|325|26.0|3.25|3.0, met",
+                        "brokers' processor time for a request, µs|100|325|26|3.25|3.0, met",
                         "p99 at 1,500 requests a second, µs|800|1,200|-|1.50|2.0, missed");
     }
 

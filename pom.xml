@@ -187,7 +187,7 @@
         <artifactId>zookeeper</artifactId>
         <version>${zookeeper.version}</version>
         <exclusions>
-          <!-- Regent talks to ZooKeeper over its NIO transport; the TLS natives weigh 6 MB. -->
+          <!-- It brings the TLS natives of every platform; the broker names those for Linux. -->
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-tcnative-boringssl-static</artifactId>

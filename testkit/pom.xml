@@ -55,7 +55,7 @@
         <configuration>
           <includeScope>runtime</includeScope>
           <excludeGroupIds>org.slf4j,ch.qos.logback</excludeGroupIds>
-          <excludeArtifactIds>netty-transport-native-epoll</excludeArtifactIds>
+          <excludeArtifactIds>netty-transport-native-epoll,netty-tcnative-boringssl-static,netty-tcnative-classes</excludeArtifactIds>
         </configuration>
         <executions>
           <execution>

@@ -44,10 +44,13 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsListenerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -134,10 +137,38 @@ class TlsListenerTest {
         }
     }
 
-    @Test
-    void aRenegotiationClosesTheConnection() throws Exception {
+    @ParameterizedTest
+    @EnabledOnOs(OS.LINUX)
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ssl.client.auth|none|uses BoringSSL|TLSv1.3|",
+                "ssl.enabled.protocols|TLSv1.2|uses BoringSSL|TLSv1.2|",
+                "ssl.keymanager.algorithm|PKIX|uses BoringSSL|TLSv1.3|",
+                "ssl.provider|SunJSSE|ssl.provider is set|TLSv1.3|",
+                "ssl.client.auth|requested|asks clients for certificates|TLSv1.3|",
+                "ssl.cipher.suites|TLS_CHACHA20_POLY1305_SHA256|ssl.cipher.suites is set|TLSv1.3|TLS_CHACHA20_POLY1305_SHA256"
+            })
+    void boringSslIsUsedOnlyWhereItFollowsTheKeys(
+            String key, String value, String logged, String protocol, String suite) throws Exception {
         try (LogLines log = new LogLines();
-                SecuredServer server = new SecuredServer(SSL, Map.of());
+                SecuredServer server = new SecuredServer(SSL, Map.of(key, value));
+                SSLSocket socket = socketTo(server)) {
+            socket.startHandshake();
+
+            assertThat(log.containing("BoringSSL")).singleElement().asString().contains(logged);
+            assertThat(socket.getSession().getProtocol()).isEqualTo(protocol);
+            if (suite != null) {
+                assertThat(socket.getSession().getCipherSuite()).isEqualTo(suite);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRenegotiationClosesTheConnection(boolean jdk) throws Exception {
+        try (LogLines log = new LogLines();
+                SecuredServer server = new SecuredServer(SSL, jdk ? Map.of("ssl.provider", "SunJSSE") : Map.of());
                 SSLSocket socket = socketTo(server)) {
             socket.setEnabledProtocols(new String[] {"TLSv1.2"});
             socket.startHandshake();

@@ -52,7 +52,10 @@ public final class ListenerSecurity implements AutoCloseable {
         principals = new Principals(settings);
         tls = settings.hasTls()
                 ? Optional.of(TlsContext.server(
-                        settings.values(), settings.clientAuth().toString(), settings.interBroker()))
+                        settings.values(),
+                        settings.clientAuth().toString(),
+                        settings.interBroker(),
+                        new BoringSsl(settings.listener())))
                 : Optional.empty();
         try {
             sasl = settings.hasSasl()

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.regent.broker.network.decode.FrameAssembler;
 import io.regent.broker.network.decode.LoginFrames;
@@ -15,6 +16,7 @@ import io.regent.broker.security.sasl.ServerExchange;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
@@ -39,7 +41,8 @@ import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel, and so does the deadline.
 final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingLogins.Holder {
     private static final byte[] NOTHING = new byte[0];
-    private static final String TLS_WITHOUT_RENEGOTIATION = "TLSv1.3";
+    /** The first byte of a TLS record with a handshake message. */
+    private static final byte HANDSHAKE_RECORD = 22;
 
     private enum State {
         TLS_HANDSHAKE,
@@ -88,9 +91,23 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     /** The handler that must follow this one in the pipeline. */
     SslHandler handshakeWith(SSLEngine engine) {
         state = State.TLS_HANDSHAKE;
-        SslHandler tls = new SslHandler(engine, this::runTlsTask);
+        SslHandler tls = new SslHandler(engine, this::runTlsTask) {
+            @Override
+            protected void decode(ChannelHandlerContext ctx, ByteBuf record, List<Object> out) throws SSLException {
+                // TLS 1.3 has no renegotiation, and sends its later messages as application data.
+                if (tlsSession.isPresent()
+                        && record.isReadable()
+                        && record.getByte(record.readerIndex()) == HANDSHAKE_RECORD) {
+                    record.skipBytes(record.readableBytes());
+                    abort("TLS renegotiation is not supported");
+                } else {
+                    super.decode(ctx, record, out);
+                }
+            }
+        };
         tls.setHandshakeTimeoutMillis(0);
-        tls.setCumulator(SecuredLogin::joinOnHeap);
+        boolean direct = engine instanceof OpenSslEngine;
+        tls.setCumulator((allocator, incomplete, read) -> join(allocator, incomplete, read, direct));
         tls.handshakeFuture().addListener(done -> {
             if (done.isSuccess()) {
                 handshakeCompleted(engine.getSession());
@@ -104,14 +121,15 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
 
     /**
      * Joins a read to the incomplete TLS record before it. The JDK decrypts in place, and copies a direct buffer in small pieces to
-     * do so. Netty's own cumulator would also let one buffer grow over all reads of a turn.
+     * do so; BoringSSL needs a direct one. Netty's own cumulator would also let one buffer grow over all reads of a turn.
      */
-    private static ByteBuf joinOnHeap(ByteBufAllocator allocator, ByteBuf incomplete, ByteBuf read) {
+    private static ByteBuf join(ByteBufAllocator allocator, ByteBuf incomplete, ByteBuf read, boolean direct) {
         try {
             if (incomplete.maxFastWritableBytes() >= read.readableBytes()) {
                 return incomplete.writeBytes(read);
             }
-            ByteBuf joined = allocator.heapBuffer(incomplete.readableBytes() + read.readableBytes());
+            int bytes = incomplete.readableBytes() + read.readableBytes();
+            ByteBuf joined = direct ? allocator.directBuffer(bytes) : allocator.heapBuffer(bytes);
             joined.writeBytes(incomplete).writeBytes(read);
             incomplete.release();
             return joined;
@@ -121,12 +139,6 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     }
 
     private void runTlsTask(Runnable task) {
-        if (tlsSession
-                .filter(session -> !session.getProtocol().equals(TLS_WITHOUT_RENEGOTIATION))
-                .isPresent()) {
-            abort("TLS renegotiation is not supported");
-            return;
-        }
         run(() -> {
             task.run();
             return () -> {};

@@ -2,6 +2,7 @@ package io.regent.broker.security.tls;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.network.ConnectionMode;
@@ -14,18 +15,41 @@ import org.apache.kafka.common.security.ssl.SslFactory;
  * <p>Kafka's factory is not thread-safe, so a renewal makes a new one. {@link #newEngine} never waits while files are read.
  */
 public final class TlsContext implements AutoCloseable {
+    /** Makes the engine of one connection. */
+    @FunctionalInterface
+    public interface Engines {
+        SSLEngine create(String peerHost, int peerPort);
+    }
+
+    /** Another implementation of TLS. It is asked whenever stores have been read. */
+    @FunctionalInterface
+    public interface Substitute {
+        Substitute NONE = (configured, values) -> Optional.empty();
+
+        /** Engines that can take the place of the configured ones, if it has any. */
+        Optional<Engines> replacing(SslEngineFactory configured, Map<String, ?> values);
+    }
+
     private final Supplier<SslFactory> factories;
-    /** Held during a renewal, which is the only writer of the two fields below. */
+    private final Substitute substitute;
+    /** Held during a renewal, which is the only writer of the three fields below. */
     private final Object renewal = new Object();
 
     private Map<String, Object> values;
     private SslFactory factory;
+    private Engines inUse;
 
-    private TlsContext(Supplier<SslFactory> factories, Map<String, ?> values) {
+    private TlsContext(Supplier<SslFactory> factories, Substitute substitute, Map<String, ?> values) {
         this.factories = factories;
+        this.substitute = substitute;
         this.values = new HashMap<>(values);
         this.factory = factories.get();
         factory.configure(this.values);
+        this.inUse = enginesOf(factory, this.values);
+    }
+
+    private Engines enginesOf(SslFactory configured, Map<String, ?> with) {
+        return substitute.replacing(configured.sslEngineFactory(), with).orElse(configured::createSslEngine);
     }
 
     /**
@@ -33,16 +57,22 @@ public final class TlsContext implements AutoCloseable {
      * @param clientAuth replaces {@code ssl.client.auth} unless null
      */
     public static TlsContext server(Map<String, ?> values, String clientAuth, boolean interBroker) {
-        return new TlsContext(() -> new SslFactory(ConnectionMode.SERVER, clientAuth, interBroker), values);
+        return server(values, clientAuth, interBroker, Substitute.NONE);
+    }
+
+    /** The same, with the engines of {@code substitute} where it has some. The configuration is checked in the same way. */
+    public static TlsContext server(
+            Map<String, ?> values, String clientAuth, boolean interBroker, Substitute substitute) {
+        return new TlsContext(() -> new SslFactory(ConnectionMode.SERVER, clientAuth, interBroker), substitute, values);
     }
 
     /** @param values the broker's parsed configuration, with the values of the listener to connect to */
     public static TlsContext client(Map<String, ?> values) {
-        return new TlsContext(() -> new SslFactory(ConnectionMode.CLIENT), values);
+        return new TlsContext(() -> new SslFactory(ConnectionMode.CLIENT), Substitute.NONE, values);
     }
 
     public synchronized SSLEngine newEngine(String peerHost, int peerPort) {
-        return factory.createSslEngine(peerHost, peerPort);
+        return inUse.create(peerHost, peerPort);
     }
 
     /**
@@ -71,7 +101,7 @@ public final class TlsContext implements AutoCloseable {
             factory.validateReconfiguration(next);
             SslFactory renewed = factories.get();
             renewed.configure(next);
-            replace(renewed, next);
+            replace(renewed, enginesOf(renewed, next), next);
             return true;
         }
     }
@@ -84,9 +114,10 @@ public final class TlsContext implements AutoCloseable {
         return next;
     }
 
-    private synchronized void replace(SslFactory renewed, Map<String, Object> next) {
+    private synchronized void replace(SslFactory renewed, Engines engines, Map<String, Object> next) {
         factory.close();
         factory = renewed;
+        inUse = engines;
         values = next;
     }
 

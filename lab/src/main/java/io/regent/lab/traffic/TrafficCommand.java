@@ -74,7 +74,7 @@ public final class TrafficCommand implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "N",
             description =
-                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload: the most seconds that three brokers get for that (default: 90); one broker gets 40%% of it.")
+                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload: the most seconds that three brokers get for that (default: 90); one broker gets a third.")
     private Optional<Integer> warmUp = Optional.empty();
 
     @Option(

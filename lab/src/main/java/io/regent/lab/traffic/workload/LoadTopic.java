@@ -1,8 +1,10 @@
 package io.regent.lab.traffic.workload;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.BrokerProbe;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaClients;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -22,6 +24,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /** A topic with a replica on each broker. Partition p is led by the broker with the index p % brokers. One thread. */
 record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
+    private static final int PROBE_TIMEOUT_MS = 60_000;
+
     /** Creates it, and waits until all leaders serve. */
     static LoadTopic create(OwnCluster cluster, int partitions) {
         int brokers = cluster.brokerPids().size();
@@ -40,17 +44,28 @@ record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
         NewTopic topic = new NewTopic(name, replicas).configs(Map.of("min.insync.replicas", Integer.toString(brokers)));
         try (Admin admin = admin(cluster)) {
             Uuid id = await(admin.createTopics(List.of(topic)).topicId(name), "create a topic");
-            Waiting.untilNo(Waiting.FOR_TOPICS, () -> {
-                try {
-                    await(admin.listOffsets(ends).all(), "reach the leaders of a new topic");
-                    return Optional.empty();
-                } catch (CommandFailure e) {
-                    // The client does not retry when it asks a broker that has not heard of the topic yet.
-                    return Optional.of(e.getMessage());
-                }
-            });
-            return new LoadTopic(cluster, name, id, partitions);
+            LoadTopic created = new LoadTopic(cluster, name, id, partitions);
+            IntStream.range(0, brokers).mapToObj(created::leaderOf).forEach(created::awaitKnownTo);
+            await(admin.listOffsets(ends).all(), "reach the leaders of a new topic");
+            return created;
         }
+    }
+
+    /** Kafka leads a partition before it has the metadata, and refuses writes until then. */
+    private void awaitKnownTo(InetSocketAddress broker) {
+        Waiting.untilNo(Waiting.FOR_TOPICS, () -> {
+            try (BrokerProbe probe =
+                    cluster.clients().probe(broker.getHostString(), broker.getPort(), PROBE_TIMEOUT_MS)) {
+                boolean known = probe.metadata(List.of(name))
+                                .buildCluster()
+                                .availablePartitionsForTopic(name)
+                                .size()
+                        == partitions;
+                return known ? Optional.empty() : Optional.of(broker + " does not know the leaders of a new topic");
+            } catch (IOException e) {
+                throw new CommandFailure("cannot read the metadata of " + broker + ": " + e.getMessage(), e);
+            }
+        });
     }
 
     private static Admin admin(OwnCluster cluster) {

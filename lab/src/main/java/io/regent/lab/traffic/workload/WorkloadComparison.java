@@ -29,12 +29,13 @@ import org.apache.kafka.common.KafkaException;
  */
 public final class WorkloadComparison {
     /** One broker has the cores to itself, and less code to compile. */
-    private static final double WARM_UP_SHARE_OF_ONE_BROKER = 0.4;
+    private static final double WARM_UP_SHARE_OF_ONE_BROKER = 1.0 / 3;
 
     /** The share of a cluster's warm-up that its first workload leaves for the others. */
     private static final double WARM_UP_SHARE_OF_OTHERS = 0.4;
 
-    private static final Duration FLOOR_WARM_UP = Duration.ofSeconds(2);
+    /** The floor has little to compile and no background work, so this is enough for its warm-up and for each figure. */
+    private static final Duration FLOOR_TIME = Duration.ofSeconds(2);
 
     /** An idle broker's work is periodic and little, so it is watched for this many times as long as a load. */
     private static final int IDLE_FACTOR = 6;
@@ -141,7 +142,7 @@ public final class WorkloadComparison {
                         : BrokerLoad.open(cluster, workload);
                 try (Trial trial = new Trial(workload, new Servers(cluster.brokerPids()), loads)) {
                     left = left.minus(trial.warmUp(limit, i == 0));
-                    measure(trial, workload, system.name());
+                    measure(trial, workload, system.name(), plan.time);
                     if (remaining > 1) {
                         trial.delete();
                     }
@@ -152,9 +153,9 @@ public final class WorkloadComparison {
         }
     }
 
-    private void measure(Trial trial, Workload workload, String system) {
+    private void measure(Trial trial, Workload workload, String system, Duration time) {
         out.println(workload.label() + ", " + system + ": measuring");
-        Map<Figure, Double> figures = trial.measure(plan.time);
+        Map<Figure, Double> figures = trial.measure(time);
         report.add(workload, system, figures);
         out.println(WorkloadReport.line(workload, system, figures));
     }
@@ -162,8 +163,8 @@ public final class WorkloadComparison {
     private void measureFloor(Workload workload) {
         try (Floor floor = new Floor(workload.setup.brokers());
                 Trial trial = new Trial(workload, floor.servers(), () -> floor.open(workload.writes))) {
-            trial.warmUp(Collections.min(List.of(plan.warmUp, FLOOR_WARM_UP)), false);
-            measure(trial, workload, WorkloadReport.FLOOR);
+            trial.warmUp(Collections.min(List.of(plan.warmUp, FLOOR_TIME)), false);
+            measure(trial, workload, WorkloadReport.FLOOR, Collections.min(List.of(plan.time, FLOOR_TIME)));
         }
     }
 

@@ -37,6 +37,7 @@ class ManualTest {
             "BitSet",
             "BrokerTopicMetrics",
             "BytesInPerSec",
+            "TotalFetchRequestsPerSec",
             "ControllerChannelManager",
             "DenialsPerSec",
             "DirtyCount",

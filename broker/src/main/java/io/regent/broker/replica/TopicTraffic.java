@@ -143,6 +143,11 @@ public final class TopicTraffic implements LogValidator.MetricsRecorder, AutoClo
 
     private void mark(String topic, Rate rate, long count) {
         allTopics.mark(rate, count);
+        if (topic.isEmpty()) {
+            // Clients may name such a topic. Its beans would have the names of those for all topics, and take them
+            // along when they go.
+            return;
+        }
         Meters meters = topics.get(topic);
         if (meters == null) {
             meters = topics.computeIfAbsent(topic, name -> new Meters(Map.of("topic", name)));

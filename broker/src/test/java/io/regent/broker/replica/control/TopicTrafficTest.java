@@ -5,10 +5,12 @@ import static io.regent.broker.replica.control.TestRecords.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.yammer.metrics.core.Meter;
+import com.yammer.metrics.core.MetricName;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.serving.AppendRequest;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -102,5 +104,18 @@ class TopicTrafficTest {
             }
         });
         return types;
+    }
+
+    @Test
+    void aTopicWithoutANameTakesNoBeanOfAllTopicsAlong() {
+        try (TopicTraffic traffic = new TopicTraffic()) {
+            traffic.sentToConsumer("", 0);
+
+            traffic.retain(Set.of());
+
+            assertThat(KafkaYammerMetrics.defaultRegistry().allMetrics().keySet())
+                    .extracting(MetricName::getMBeanName)
+                    .contains("kafka.server:type=BrokerTopicMetrics,name=BytesOutPerSec");
+        }
     }
 }

@@ -88,10 +88,11 @@ public final class WorkloadComparison {
                 .filter(workload -> workload != Workload.IDLE)
                 .collect(Collectors.groupingBy(workload -> workload.setup, LinkedHashMap::new, Collectors.toList()));
         shared.forEach((setup, workloads) -> {
-            plan.systems.forEach(system -> attempt(system.name(), () -> measure(system, setup, workloads)));
+            // The floor goes first, so that the load has been compiled before it meets a young broker.
             workloads.stream()
                     .filter(this::hasFloor)
                     .forEach(workload -> attempt(WorkloadReport.FLOOR, () -> measureFloor(workload)));
+            plan.systems.forEach(system -> attempt(system.name(), () -> measure(system, setup, workloads)));
             print(workloads);
             files.write(report.whole(invocation), invocation);
         });

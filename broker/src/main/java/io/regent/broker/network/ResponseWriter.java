@@ -52,7 +52,10 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
     private List<Gap> gaps = List.of();
     private int accepted;
     private boolean stalled;
-    private boolean paused;
+
+    /** How many things it waits for: one chunk may need both a read and a conversion. */
+    private int pauses;
+
     private Throwable readFailure;
 
     /** The last slice whose file could not be opened, so that this is not tried for each chunk. */
@@ -74,7 +77,7 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
     }
 
     boolean isCompleted() {
-        return send.completed() && !paused && readFailure == null;
+        return send.completed() && pauses == 0 && readFailure == null;
     }
 
     /** Writes the next chunk without flushing it, or pauses the channel until it has; throws when the records can no longer be read. */
@@ -104,7 +107,7 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
 
     /** A send may write nothing once, to check that nothing is pending; after a second time it would loop forever. */
     private void checkProgress() throws IOException {
-        boolean empty = accepted == 0 && !paused && !send.completed();
+        boolean empty = accepted == 0 && pauses == 0 && !send.completed();
         if (empty && stalled) {
             throw new IOException("the response makes no progress: " + send);
         }
@@ -193,7 +196,7 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
         });
         buffer = null;
         gaps = List.of();
-        setPaused(true);
+        addPauses(1);
     }
 
     /** On the executor's thread. Returns the failure, or null. */
@@ -216,21 +219,21 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
         } else {
             chunk.release();
         }
-        setPaused(false);
+        addPauses(-1);
     }
 
     /** The connection writes only while the channel is writable, and continues when it becomes so again. */
     @Override
     public void pauseUntil(CompletableFuture<?> ready) {
-        setPaused(true);
-        ready.whenCompleteAsync((value, failure) -> setPaused(false), context.executor());
+        addPauses(1);
+        ready.whenCompleteAsync((value, failure) -> addPauses(-1), context.executor());
     }
 
-    private void setPaused(boolean now) {
-        paused = now;
+    private void addPauses(int count) {
+        pauses += count;
         ChannelOutboundBuffer outbound = context.channel().unsafe().outboundBuffer();
         if (outbound != null) {
-            outbound.setUserDefinedWritability(PAUSE_FLAG, !now);
+            outbound.setUserDefinedWritability(PAUSE_FLAG, pauses == 0);
         }
     }
 

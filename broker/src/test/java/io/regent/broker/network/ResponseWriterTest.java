@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.apache.kafka.common.network.Send;
 import org.junit.jupiter.api.Test;
@@ -158,6 +159,25 @@ class ResponseWriterTest {
 
             assertThat(written()).isEmpty();
             assertThatThrownBy(writer::writeChunk).hasMessageContaining("truncated");
+        }
+    }
+
+    /** As for an old client, whose response has the beginning of a stored batch, and then records that are converted. */
+    @Test
+    void aSendThatIsReadyDoesNotOvertakeAChunkThatIsBeingRead() throws IOException {
+        try (TestSegment segment = segment(50_000)) {
+            ResponseWriter writer = writer(segment.all().toSend());
+            writer.writeChunk();
+            writer.pauseUntil(CompletableFuture.completedFuture(null));
+            channel.runPendingTasks();
+
+            assertThat(channel.isWritable()).isFalse();
+            assertThat(writer.isCompleted()).isFalse();
+
+            reads.remove().run();
+            channel.runPendingTasks();
+            assertThat(written()).singleElement().matches(ReferenceCountUtil::release);
+            assertThat(channel.isWritable()).isTrue();
         }
     }
 }

@@ -146,6 +146,8 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         do {
             turn();
         } while (!confirmShutdown());
+        // The shutdown may have begun after the last turn had looked at its jobs.
+        jobs.forEach(left -> left.job().runElsewhere());
     }
 
     private void turn() {

@@ -84,6 +84,18 @@ class ServingLoopTest {
     }
 
     @Test
+    void aJobThatWaitsWhenTheLoopEndsRunsElsewhere() {
+        loop.execute(() -> loop.flushLater(() -> {
+            loop.add(job("last", () -> {}));
+            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }));
+
+        assertThat(loop.terminationFuture().awaitUninterruptibly(TIMEOUT.toMillis()))
+                .isTrue();
+        assertThat(events).containsExactly("last elsewhere");
+    }
+
+    @Test
     void oneThreadAtATimeOwnsTheLoopThroughManyHandOvers() {
         int rounds = 2_000;
         AtomicInteger owners = new AtomicInteger();

@@ -21,25 +21,12 @@ public record AppendRequest(
         AppendOrigin origin,
         List<PartitionWrite> writes) {
 
-    /** What a client produced. */
-    public static AppendRequest ofClient(
-            short requiredAcks,
-            int timeoutMs,
-            boolean internalTopicsAllowed,
-            Map<TopicPartition, MemoryRecords> records) {
-        return new AppendRequest(
-                requiredAcks, timeoutMs, internalTopicsAllowed, AppendOrigin.CLIENT, writesOf(records));
-    }
-
     /** The marker that ends a transaction, for several partitions. */
     public static AppendRequest ofMarker(int timeoutMs, Map<TopicPartition, MemoryRecords> records) {
-        return new AppendRequest((short) -1, timeoutMs, true, AppendOrigin.COORDINATOR, writesOf(records));
-    }
-
-    private static List<PartitionWrite> writesOf(Map<TopicPartition, MemoryRecords> records) {
-        return records.entrySet().stream()
+        List<PartitionWrite> writes = records.entrySet().stream()
                 .map(entry -> new PartitionWrite(entry.getKey(), entry.getValue()))
                 .toList();
+        return new AppendRequest((short) -1, timeoutMs, true, AppendOrigin.COORDINATOR, writes);
     }
 
     /** A request on the same terms for one partition. */

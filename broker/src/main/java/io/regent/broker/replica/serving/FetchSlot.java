@@ -19,7 +19,7 @@ import org.apache.kafka.storage.internals.log.FetchParams;
  */
 final class FetchSlot implements FetchWatchers.Watcher {
 
-    /** Nothing was sent yet, or an error was: the next response includes the partition in any case. */
+    /** Nothing was sent yet, or an error or a divergence, whose offsets clients ignore. The next response includes the partition. */
     private static final long NOT_SENT = -1;
 
     private final DueSlots queue;
@@ -169,7 +169,7 @@ final class FetchSlot implements FetchWatchers.Watcher {
     }
 
     void markSent() {
-        sentHighWatermark = data.errorCode() == Errors.NONE.code() ? data.highWatermark() : NOT_SENT;
+        sentHighWatermark = view == null ? NOT_SENT : data.highWatermark();
         sentLogStartOffset = data.logStartOffset();
     }
 }

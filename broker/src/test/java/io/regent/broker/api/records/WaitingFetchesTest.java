@@ -11,7 +11,6 @@ import io.regent.broker.network.TestServer;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.broker.replica.control.TestFetches;
 import io.regent.broker.replica.control.TestRecords;
-import io.regent.broker.replica.serving.AppendRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -199,7 +198,7 @@ class WaitingFetchesTest {
 
         broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient((short) 1, 60_000, false, Map.of(second, TestRecords.batch("a"))))
+                .append(TestRecords.clientRequest((short) 1, 60_000, false, Map.of(second, TestRecords.batch("a"))))
                 .join();
         assertThat(waiting).isCompleted();
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionReader;
-import io.regent.broker.replica.serving.AppendRequest;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.FetchWait;
 import java.nio.file.Path;
@@ -344,6 +343,22 @@ class IncrementalFetchTest {
         assertThat(broker.controller.proposedIsr()).containsExactly(1, 2);
     }
 
+    @Test
+    void aFollowerGetsTheHighWatermarkAgainAfterItHasTruncated() {
+        assign(0, 1, 1);
+        append(0);
+        Client follower = new Client(2, FetchIsolation.LOG_END, 1, 0);
+        var beyondTheEnd =
+                new FetchRequest.PartitionData(Uuid.ZERO_UUID, 2, 0, 1 << 20, Optional.empty(), Optional.of(epoch));
+        follower.set.update(FetchRequest.Builder.forConsumer(VERSION, 0, 0, Map.of(id(0), beyondTheEnd))
+                .build(VERSION));
+        assertThat(follower.poll()).singleElement().matches(FetchResponse::isDivergingEpoch);
+
+        follower.seek(0, 1);
+
+        assertThat(follower.poll()).singleElement().matches(data -> data.highWatermark() == 1);
+    }
+
     private Client idleFollower() {
         assign(0, 1, 1, 2);
         Client follower = new Client(2, FetchIsolation.LOG_END, 1, 1);
@@ -365,7 +380,8 @@ class IncrementalFetchTest {
     private void append(int partition) {
         broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient((short) 1, 60_000, false, Map.of(id(partition), TestRecords.batch("a"))))
+                .append(TestRecords.clientRequest(
+                        (short) 1, 60_000, false, Map.of(id(partition), TestRecords.batch("a"))))
                 .join();
     }
 

@@ -18,7 +18,6 @@ import io.regent.broker.replica.AlterPartitionChannel;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionListener;
 import io.regent.broker.replica.control.TestRecords.Wanted;
-import io.regent.broker.replica.serving.AppendRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,7 +101,7 @@ class LeaderTest {
         broker.leaderAndIsr(TestBroker.state(1, 1, 10, List.of(1, 2)).setPartitionIndex(slow.partition()));
         var produced = broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient(
+                .append(TestRecords.clientRequest(
                         (short) -1, 1_000, false, Map.of(PARTITION, batch("a"), slow, batch("b"))));
 
         follow(broker, 2, 1);
@@ -148,7 +147,7 @@ class LeaderTest {
     private CompletableFuture<PartitionResponse> produceInSequence(int sequence) {
         return broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient(
+                .append(TestRecords.clientRequest(
                         (short) -1, 60_000, false, Map.of(PARTITION, idempotent(7, 0, sequence, record("a", "b")))))
                 .thenApply(all -> all.get(PARTITION));
     }
@@ -183,7 +182,7 @@ class LeaderTest {
         broker.lead(1, 1, 2);
         var produced = broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient((short) -1, 50, false, Map.of(PARTITION, batch("a"))));
+                .append(TestRecords.clientRequest((short) -1, 50, false, Map.of(PARTITION, batch("a"))));
         lag();
         broker.controller.agree();
 
@@ -266,7 +265,7 @@ class LeaderTest {
         broker.lead(1, 1, 2);
         PartitionResponse response = broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient((short) -1, 30, false, Map.of(PARTITION, batch("a"))))
+                .append(TestRecords.clientRequest((short) -1, 30, false, Map.of(PARTITION, batch("a"))))
                 .get(10, TimeUnit.SECONDS)
                 .get(PARTITION);
         assertThat(response.error).isEqualTo(Errors.REQUEST_TIMED_OUT);
@@ -289,7 +288,7 @@ class LeaderTest {
         broker.leaderAndIsr(state(1, 1, 10, List.of(1)).setTopicName(internal.topic()));
         var responses = broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient(
+                .append(TestRecords.clientRequest(
                         (short) 1, 1000, false, Map.of(unknown, batch("a"), internal, batch("b"))))
                 .join();
         assertThat(responses.get(unknown).error).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.replica.serving.AppendRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -237,7 +236,7 @@ class ReplicationTest {
         }
         var produced = one.replicas
                 .appends()
-                .append(AppendRequest.ofClient((short) -1, 30_000, false, Map.of(other, TestRecords.batch("a"))));
+                .append(TestRecords.clientRequest((short) -1, 30_000, false, Map.of(other, TestRecords.batch("a"))));
         assertThat(produced.orTimeout(20, TimeUnit.SECONDS).join().get(other).error)
                 .isEqualTo(Errors.NONE);
     }

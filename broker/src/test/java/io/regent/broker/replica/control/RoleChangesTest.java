@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.replica.Partition;
-import io.regent.broker.replica.serving.AppendRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +166,7 @@ class RoleChangesTest {
         var records = Map.of(PARTITION, idempotent(7, 0, sequence, record("a", "b")));
         return broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient((short) 1, 60_000, false, records))
+                .append(TestRecords.clientRequest((short) 1, 60_000, false, records))
                 .thenApply(all -> all.get(PARTITION).error);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.serving.AppendRequest;
+import io.regent.broker.replica.serving.PartitionWrite;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.FetchPartitionData;
@@ -47,13 +49,20 @@ public final class TestRecords {
                 offset, Compression.NONE, leaderEpoch, new SimpleRecord(value.getBytes(StandardCharsets.UTF_8)));
     }
 
+    public static AppendRequest clientRequest(
+            short acks, int timeoutMs, boolean internalTopicsAllowed, Map<TopicPartition, MemoryRecords> records) {
+        List<PartitionWrite> writes = records.entrySet().stream()
+                .map(entry -> new PartitionWrite(entry.getKey(), entry.getValue()))
+                .toList();
+        return new AppendRequest(acks, timeoutMs, internalTopicsAllowed, AppendOrigin.CLIENT, writes);
+    }
+
     public static CompletableFuture<PartitionResponse> produce(TestBroker broker, int acks, String... values) {
         CompletableFuture<Map<TopicPartition, PartitionResponse>> last = null;
         for (String value : values) {
             last = broker.replicas
                     .appends()
-                    .append(AppendRequest.ofClient(
-                            (short) acks, 60_000, false, Map.of(TestBroker.PARTITION, batch(value))));
+                    .append(clientRequest((short) acks, 60_000, false, Map.of(TestBroker.PARTITION, batch(value))));
         }
         return last.thenApply(all -> all.get(TestBroker.PARTITION));
     }

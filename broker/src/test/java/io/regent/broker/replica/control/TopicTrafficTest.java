@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.yammer.metrics.core.Meter;
 import com.yammer.metrics.core.MetricName;
 import io.regent.broker.replica.TopicTraffic;
-import io.regent.broker.replica.serving.AppendRequest;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -60,7 +59,7 @@ class TopicTrafficTest {
 
             broker.replicas
                     .appends()
-                    .append(AppendRequest.ofClient((short) 1, 1_000, false, Map.of(TestBroker.PARTITION, damaged)))
+                    .append(TestRecords.clientRequest((short) 1, 1_000, false, Map.of(TestBroker.PARTITION, damaged)))
                     .join();
 
             Meter checksums = (Meter) KafkaYammerMetrics.defaultRegistry().allMetrics().entrySet().stream()

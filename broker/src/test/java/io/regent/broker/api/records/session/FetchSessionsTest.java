@@ -6,7 +6,6 @@ import io.regent.broker.log.FakeTime;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.broker.replica.control.TestFetches;
 import io.regent.broker.replica.control.TestRecords;
-import io.regent.broker.replica.serving.AppendRequest;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.FetchWait;
 import java.nio.file.Path;
@@ -327,7 +326,7 @@ class FetchSessionsTest {
     private void append(int partition) {
         broker.replicas
                 .appends()
-                .append(AppendRequest.ofClient(
+                .append(TestRecords.clientRequest(
                         (short) 1,
                         60_000,
                         false,

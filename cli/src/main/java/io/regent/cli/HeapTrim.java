@@ -1,10 +1,18 @@
 package io.regent.cli;
 
+import com.yammer.metrics.core.Meter;
+import com.yammer.metrics.core.Metric;
+import com.yammer.metrics.core.MetricName;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /**
  * Runs one full collection when the heap has grown, by a start or a takeover, and the node is idle again. G1 by itself would keep that
@@ -27,10 +35,17 @@ final class HeapTrim {
     /** The period is longer than the pauses within a takeover. */
     static final int QUIET_PERIODS = 2;
 
+    /** Requests with records allocate too little to show in the heap, and their clients would notice the pause. */
+    private static final List<MetricName> TRAFFIC = Stream.of(
+                    "BytesInPerSec", "BytesOutPerSec", "ReplicationBytesInPerSec")
+            .map(name -> new KafkaMetricsGroup("kafka.server", "BrokerTopicMetrics").metricName(name, Map.of()))
+            .toList();
+
     /** The committed heap after the last trim. */
     private long baselineBytes;
 
     private long lastUsedBytes;
+    private long lastTrafficBytes;
     private int quietPeriods;
 
     HeapTrim() {}
@@ -50,18 +65,32 @@ final class HeapTrim {
         while (true) {
             LockSupport.parkNanos(PERIOD_NANOS);
             MemoryUsage heap = memory.getHeapMemoryUsage();
-            if (isDue(heap.getUsed(), heap.getCommitted())) {
+            if (isDue(heap.getUsed(), heap.getCommitted(), trafficBytes())) {
                 memory.gc();
                 trimmed(memory.getHeapMemoryUsage().getCommitted());
             }
         }
     }
 
-    /** Whether to collect now; called once per period. */
-    boolean isDue(long usedBytes, long committedBytes) {
+    private static long trafficBytes() {
+        Map<MetricName, Metric> all = KafkaYammerMetrics.defaultRegistry().allMetrics();
+        return TRAFFIC.stream()
+                .mapToLong(name -> all.get(name) instanceof Meter meter ? meter.count() : 0)
+                .sum();
+    }
+
+    /**
+     * Whether to collect now; called once per period.
+     *
+     * @param trafficBytes of all records written and read so far
+     */
+    boolean isDue(long usedBytes, long committedBytes, long trafficBytes) {
         // Less than before means that the node has allocated enough for a collection.
-        boolean quiet = usedBytes >= lastUsedBytes && usedBytes - lastUsedBytes <= QUIET_BYTES;
+        boolean quiet = usedBytes >= lastUsedBytes
+                && usedBytes - lastUsedBytes <= QUIET_BYTES
+                && trafficBytes == lastTrafficBytes;
         lastUsedBytes = usedBytes;
+        lastTrafficBytes = trafficBytes;
         quietPeriods = quiet ? quietPeriods + 1 : 0;
         baselineBytes = Math.min(baselineBytes, committedBytes);
         return quietPeriods >= QUIET_PERIODS

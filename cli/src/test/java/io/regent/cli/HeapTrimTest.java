@@ -15,14 +15,14 @@ class HeapTrimTest {
     /** The heap was small, and a burst has just made it grow. */
     private void burst() {
         trim.trimmed(SMALL);
-        trim.isDue(20 * MB, SMALL);
-        trim.isDue(USED, GROWN);
+        trim.isDue(20 * MB, SMALL, 0);
+        trim.isDue(USED, GROWN, 0);
     }
 
     private boolean dueAfterRest(long usedBytes, long committedBytes) {
         boolean due = false;
         for (int period = 0; period < HeapTrim.QUIET_PERIODS; period++) {
-            due = trim.isDue(usedBytes, committedBytes);
+            due = trim.isDue(usedBytes, committedBytes, 0);
         }
         return due;
     }
@@ -30,7 +30,7 @@ class HeapTrimTest {
     @Test
     void whatABurstHasNeededIsGivenBackOnceAllIsQuiet() {
         burst();
-        assertThat(trim.isDue(USED, GROWN)).as("at once").isFalse();
+        assertThat(trim.isDue(USED, GROWN, 0)).as("at once").isFalse();
         assertThat(dueAfterRest(USED, GROWN)).isTrue();
     }
 
@@ -39,7 +39,7 @@ class HeapTrimTest {
         burst();
         for (int period = 1; period <= 10; period++) {
             long used = period % 2 == 0 ? USED : USED + HeapTrim.QUIET_BYTES + 1;
-            assertThat(trim.isDue(used, GROWN))
+            assertThat(trim.isDue(used, GROWN, 0))
                     .as("while it allocates and collects, in period " + period)
                     .isFalse();
         }
@@ -47,7 +47,7 @@ class HeapTrimTest {
 
     @Test
     void whatTheStartHasNeededIsGivenBackAsWell() {
-        assertThat(trim.isDue(20 * MB, GROWN)).as("at once").isFalse();
+        assertThat(trim.isDue(20 * MB, GROWN, 0)).as("at once").isFalse();
         assertThat(dueAfterRest(20 * MB, GROWN)).isTrue();
     }
 
@@ -63,7 +63,18 @@ class HeapTrimTest {
         assertThat(dueAfterRest(USED, GROWN)).isTrue();
         trim.trimmed(GROWN - 10 * MB);
         assertThat(dueAfterRest(USED, GROWN)).as("when nothing has grown since").isFalse();
-        trim.isDue(USED, GROWN + HeapTrim.WORTH_BYTES);
+        trim.isDue(USED, GROWN + HeapTrim.WORTH_BYTES, 0);
         assertThat(dueAfterRest(USED, GROWN + HeapTrim.WORTH_BYTES)).isTrue();
+    }
+
+    @Test
+    void aNodeThatServesRecordsIsNotPausedHoweverLittleItAllocates() {
+        HeapTrim serving = new HeapTrim();
+        for (int period = 1; period <= 10; period++) {
+            assertThat(serving.isDue(1_000, 256L << 20, period)).isFalse();
+        }
+
+        serving.isDue(1_000, 256L << 20, 10);
+        assertThat(serving.isDue(1_000, 256L << 20, 10)).isTrue();
     }
 }

@@ -119,7 +119,10 @@ final class ProducerValidation {
     private Optional<BatchMetadata> duplicateOf(RecordBatch batch, AppendOrigin origin) throws IOException {
         Optional<ProducerStateEntry> last =
                 origin == AppendOrigin.CLIENT ? producers.lastEntry(batch.producerId()) : Optional.empty();
-        if (last.isEmpty()) {
+        // The usual batch is the next in sequence, which saves the search.
+        if (last.isEmpty()
+                || (batch.baseSequence() > 0
+                        && batch.baseSequence() - 1 == last.get().lastSeq())) {
             return Optional.empty();
         }
         Optional<BatchMetadata> remembered = last.get().findDuplicateBatch(batch);

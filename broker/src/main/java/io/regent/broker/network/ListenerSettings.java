@@ -43,12 +43,16 @@ record ListenerSettings(
                     threads,
                     "Value must be at least 1");
         }
+        // Threads that share a processor add no speed, and must wake each other for requests that wait on the same
+        // partition.
+        boolean isConfigured = own.containsKey(SocketServerConfigs.NUM_NETWORK_THREADS_CONFIG)
+                || config.originals().containsKey(SocketServerConfigs.NUM_NETWORK_THREADS_CONFIG);
         return new ListenerSettings(
                 name,
                 endpoint,
                 ofNodes.contains(name),
                 reserved.contains(name),
-                threads,
+                isConfigured ? threads : Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, threads),
                 ownLimit.applyAsInt(SocketServerConfigs.MAX_CONNECTIONS_CONFIG),
                 ownLimit.applyAsInt(SocketServerConfigs.MAX_CONNECTION_CREATION_RATE_CONFIG),
                 SecuritySettings.of(config, name, endpoint.securityProtocol(), ofNodes.contains(name)));

@@ -149,6 +149,10 @@ public final class FetchSet {
             size++;
             heldBytes += PARTITION_BYTES;
         }
+        if (slot.wanted != null && !slot.wanted.currentLeaderEpoch.equals(epoch(named.currentLeaderEpoch()))) {
+            // A follower drops a response that arrives after its leader epoch has changed.
+            slot.forgetSent();
+        }
         slot.wanted = new FetchRequest.PartitionData(
                 topic.id,
                 named.fetchOffset(),

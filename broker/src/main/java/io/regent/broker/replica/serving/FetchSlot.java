@@ -168,6 +168,11 @@ final class FetchSlot implements FetchWatchers.Watcher {
                 || sentLogStartOffset != data.logStartOffset();
     }
 
+    /** The next response includes the partition in any case. */
+    void forgetSent() {
+        sentHighWatermark = NOT_SENT;
+    }
+
     void markSent() {
         sentHighWatermark = view == null ? NOT_SENT : data.highWatermark();
         sentLogStartOffset = data.logStartOffset();

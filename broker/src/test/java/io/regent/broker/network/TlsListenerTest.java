@@ -236,9 +236,12 @@ class TlsListenerTest {
 
             socket.getInputStream().readAllBytes();
 
-            assertThat(server.requests)
-                    .extracting(each -> each.header().correlationId())
-                    .isEqualTo(IntStream.range(0, count).boxed().toList());
+            // BoringSSL answers a close_notify at once, so the end of the input does not show that all requests are
+            // handled.
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(server.requests)
+                            .extracting(each -> each.header().correlationId())
+                            .isEqualTo(IntStream.range(0, count).boxed().toList()));
         }
     }
 

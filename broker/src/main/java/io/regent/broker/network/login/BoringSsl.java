@@ -2,14 +2,18 @@ package io.regent.broker.network.login;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
-import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
+import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.OpenSslX509KeyManagerFactory;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.regent.broker.security.tls.TlsContext;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +22,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import org.apache.kafka.common.config.SecurityConfig;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.types.Password;
@@ -61,7 +64,7 @@ record BoringSsl(ListenerName listener) implements TlsContext.Substitute {
                 return Optional.of((host, port) -> context.newEngine(ByteBufAllocator.DEFAULT, host, port));
             }
             LOG.info("Listener {} does not use BoringSSL for TLS: {}", listener.value(), obstacle.get());
-        } catch (GeneralSecurityException | SSLException | RuntimeException e) {
+        } catch (GeneralSecurityException | IOException | RuntimeException e) {
             LOG.info("Listener {} does not use BoringSSL for TLS: {}", listener.value(), e.toString());
         }
         return Optional.empty();
@@ -94,20 +97,30 @@ record BoringSsl(ListenerName listener) implements TlsContext.Substitute {
                 || !List.of(model.getEnabledCipherSuites()).containsAll(FIXED_SUITES)) {
             return Optional.of("ssl.protocol or the JVM's security settings restrict TLS");
         }
-        if (configured.keystore() == null || !hasOnlyPlainKeys(configured.keystore(), keyPassword(values))) {
-            return Optional.of("its keys are not RSA or EC keys that can be read from the key store");
+        if (configured.keystore() == null
+                || onlyKey(configured.keystore(), keyPassword(values)).isEmpty()) {
+            return Optional.of("its key store does not hold exactly one key, of type RSA or EC, that can be read");
         }
         return OpenSsl.isAvailable() ? Optional.empty() : Optional.of("its library cannot be loaded on this system");
     }
 
-    private static boolean hasOnlyPlainKeys(KeyStore store, char[] password) throws GeneralSecurityException {
+    private record KeyEntry(PrivateKey key, List<X509Certificate> chain) {}
+
+    private static Optional<KeyEntry> onlyKey(KeyStore store, char[] password) throws GeneralSecurityException {
+        List<KeyEntry> keys = new ArrayList<>();
         for (String alias : Collections.list(store.aliases())) {
-            if (store.getKey(alias, password) instanceof PrivateKey key
-                    && (key.getEncoded() == null || !KEY_ALGORITHMS.contains(key.getAlgorithm()))) {
-                return false;
+            if (store.getKey(alias, password) instanceof PrivateKey key) {
+                keys.add(new KeyEntry(
+                        key,
+                        Stream.of(store.getCertificateChain(alias))
+                                .map(X509Certificate.class::cast)
+                                .toList()));
             }
         }
-        return true;
+        return keys.stream()
+                .filter(entry ->
+                        keys.size() == 1 && KEY_ALGORITHMS.contains(entry.key().getAlgorithm()))
+                .findFirst();
     }
 
     /** As in Kafka, the store's password opens the keys unless they have their own. Null if there is neither. */
@@ -119,14 +132,15 @@ record BoringSsl(ListenerName listener) implements TlsContext.Substitute {
 
     /** The collector frees it, once a renewal has replaced it and its last connection has closed. */
     private static SslContext context(SslEngineFactory configured, Map<String, ?> values)
-            throws GeneralSecurityException, SSLException {
-        String algorithm = (String) values.get(SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG);
-        KeyManagerFactory keys = new OpenSslCachingX509KeyManagerFactory(
-                KeyManagerFactory.getInstance(algorithm == null ? KeyManagerFactory.getDefaultAlgorithm() : algorithm));
-        keys.init(configured.keystore(), keyPassword(values));
+            throws GeneralSecurityException, IOException {
+        KeyEntry own = onlyKey(configured.keystore(), keyPassword(values)).orElseThrow();
+        KeyManagerFactory keys =
+                OpenSslX509KeyManagerFactory.newKeyless(own.chain().toArray(X509Certificate[]::new));
         SSLEngine model = configured.createServerSslEngine(null, -1);
         return SslContextBuilder.forServer(keys)
                 .sslProvider(SslProvider.OPENSSL)
+                .option(OpenSslContextOption.USE_TASKS, true)
+                .option(OpenSslContextOption.PRIVATE_KEY_METHOD, new HandshakeSigner(own.key()))
                 .protocols(model.getEnabledProtocols())
                 .ciphers(Stream.of(model.getEnabledCipherSuites())
                         .filter(OpenSsl::isCipherSuiteAvailable)

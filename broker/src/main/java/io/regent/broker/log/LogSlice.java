@@ -100,7 +100,7 @@ public final class LogSlice extends AbstractRecords {
     }
 
     /**
-     * Waits until old records are in the page cache, so that whoever sends them need not wait for the disk. Passing them to /dev/null copies
+     * Waits until old records are in the page cache, so that the network thread that sends them need not wait for the disk. Passing them to /dev/null copies
      * nothing, but still costs a fifth of sending them. So the last byte is tried first.
      */
     public void load() {

@@ -32,7 +32,7 @@ public final class CommitWaits {
             ? Long.compare(a.endOffset, b.endOffset)
             : Integer.compare(a.leaderEpoch, b.leaderEpoch);
 
-    /** The records of one request in one partition. Whoever takes it from its queue decides it. */
+    /** The records of one request in one partition. The thread that takes it from its queue decides it. */
     public static final class Wait {
         private final Partition partition;
         private final int leaderEpoch;

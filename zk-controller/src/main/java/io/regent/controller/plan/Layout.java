@@ -40,7 +40,7 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
         DEAD,
         /** It keeps its replicas and gets none, as during maintenance. */
         FROZEN,
-        /** It is down for now. No move could end while it is in the target, so its partitions stay as they are. */
+        /** It is down but expected back. No move could end while it is in the target, so its partitions stay as they are. */
         ABSENT
     }
 

@@ -31,7 +31,7 @@ final class MoveChecks {
 
     private final SortedMap<PartitionId, Running> running = new TreeMap<>();
 
-    /** The replicas before the running reassignment, whoever has begun it. */
+    /** The replicas before the running reassignment, whichever client has begun it. */
     private final Map<PartitionId, Replicas> formerOrders = new HashMap<>();
 
     /** What a tool last wrote into {@code /admin/reassign_partitions}. */

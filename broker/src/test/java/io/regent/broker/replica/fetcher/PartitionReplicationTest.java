@@ -171,7 +171,7 @@ class PartitionReplicationTest {
     }
 
     @Test
-    void aLogStartThatMovedIsReportedWhoeverMovedIt() {
+    void aLogStartIsReportedWhateverMovedIt() {
         FollowerSession session = new FollowerSession(1_000);
         FollowedPartitions followed = new FollowedPartitions(session, replication, follower.context.throttles());
         followed.add(partition, new FetchTarget(Optional.empty(), 1, EPOCH, partition.topicId(), true));

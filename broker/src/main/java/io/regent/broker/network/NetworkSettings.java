@@ -53,7 +53,8 @@ public record NetworkSettings(
 
     /** A socket's buffer is fixed only if it is configured: the system lets it grow far beyond Kafka's default of 100 KB. */
     private static int bufferBytes(AbstractConfig config, String key) {
-        return config.originals().containsKey(key) ? config.getInt(key) : Selectable.USE_DEFAULT_BUFFER_SIZE;
+        int bytes = config.getInt(key);
+        return config.originals().containsKey(key) ? bytes : Selectable.USE_DEFAULT_BUFFER_SIZE;
     }
 
     ListenerSettings listener(ListenerName name) {

@@ -1,16 +1,14 @@
 package io.regent.cli.replicas;
 
+import io.regent.cli.common.Nearest;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.base.Ascii;
-import com.google.common.base.CharMatcher;
-import com.google.common.base.Strings;
 import io.regent.cli.common.CommandFailure;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -83,25 +81,10 @@ final class JsonInput {
 
     private void rejectMisspelling(String name, List<String> known) {
         for (String meant : known) {
-            if (differByOneSlip(letters(name), letters(meant))) {
+            if (Nearest.edits(name, meant) <= 1) {
                 throw place().failure("unknown field \"" + name + "\"; did you mean \"" + meant + "\"?");
             }
         }
-    }
-
-    private static String letters(String name) {
-        return CharMatcher.anyOf("_- ").removeFrom(name).toLowerCase(Locale.ROOT);
-    }
-
-    /** At most one letter is added, missing or wrong, or two neighbours are swapped. */
-    private static boolean differByOneSlip(String one, String other) {
-        int same = Strings.commonPrefix(one, other).length();
-        int end =
-                Strings.commonSuffix(one.substring(same), other.substring(same)).length();
-        String left = one.substring(same, one.length() - end);
-        String right = other.substring(same, other.length() - end);
-        return Math.max(left.length(), right.length()) <= 1
-                || (left.length() == 2 && right.contentEquals(new StringBuilder(left).reverse()));
     }
 
     String field() throws IOException {

@@ -23,6 +23,7 @@ import io.regent.broker.cluster.SharedStores;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.cluster.TopicConfigFeed;
 import io.regent.broker.cluster.ZkConfigStore;
+import io.regent.broker.cluster.ZooKeeperReachability;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
@@ -186,10 +187,13 @@ final class BrokerAssembly {
                 : openChannel("shutdown-to-controller", self, self.outgoing(), controller);
 
         OperationsMirror operations = followOperations(self, storage);
+        ZooKeeperReachability zooKeeper = parts.keep(
+                "ZooKeeper's reachability", new ZooKeeperReachability(cluster.session(), operations::stalledSinceMs));
         // The admin endpoint already serves while the logs are recovered, before there are coordinators.
         CompletableFuture<Coordinators> coordinating = new CompletableFuture<>();
         new AdminListener(config, parts, storage.scheduler())
-                .serve(() -> insight(self, controller, channel, sensors, coordinating, operations));
+                .serve(() -> insight(
+                        self, controller, channel, sensors, coordinating, operations, zooKeeper, configuration));
         ReplicaManager replicas = startReplicas(self, controller, storage, configuration, sensors);
         RemoteCluster remote = remoteCluster(self, channel, configuration);
         Coordinators coordinators = startCoordinators(self, initial, replicas, remote, sensors);
@@ -402,9 +406,10 @@ final class BrokerAssembly {
             ControllerChannel channel,
             Metrics sensors,
             CompletableFuture<Coordinators> coordinating,
-            OperationsMirror operations) {
-        RunningReassignments reassignments =
-                new RunningReassignments(self.id(), config, self.outgoing(), channel, metadata);
+            OperationsMirror operations,
+            ZooKeeperReachability zooKeeper,
+            Configuration configuration) {
+        RunningReassignments reassignments = new RunningReassignments(self.id(), self.outgoing(), channel, metadata);
         parts.push("client for reassignments", reassignments);
         return new BrokerInsight(
                 self.id(),
@@ -418,8 +423,10 @@ final class BrokerAssembly {
                 reassignments::read,
                 () -> coordinating.isDone()
                         ? coordinating.join().transactions().requests().open()
-                        : CompletableFuture.completedFuture(List.of()),
-                operations::read);
+                        : CompletableFuture.failedFuture(new IllegalStateException("the coordinator has not started")),
+                operations::read,
+                zooKeeper::unreachableSinceMs,
+                configuration.feeds().allTopicSettings(metadata, configuration.dynamic()));
     }
 
     private ReplicaManager startReplicas(

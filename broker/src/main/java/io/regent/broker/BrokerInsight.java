@@ -1,6 +1,7 @@
 package io.regent.broker;
 
 import io.regent.broker.cluster.OperationsState;
+import io.regent.broker.cluster.TopicSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;
@@ -9,6 +10,7 @@ import io.regent.controller.loop.PastTerm;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -25,8 +27,10 @@ import org.apache.kafka.common.network.ListenerName;
  * @param metadata the cluster, as the controller announced it
  * @param sensors quotas, groups and connections; the other metrics are in Kafka's Yammer registry
  * @param reassignments requests the reassignments in progress
- * @param transactions requests the open transactions that this broker coordinates
+ * @param transactions requests the open transactions that this broker coordinates; fails while the broker starts
  * @param operations requests marks, the plan and healing; the future completes within a moment, and is empty if they are not known yet
+ * @param zooKeeperUnreachableSinceMs in milliseconds since 1970; empty while ZooKeeper is reachable
+ * @param topicSettings returns the same instance until a setting changes
  */
 public record BrokerInsight(
         int brokerId,
@@ -39,7 +43,9 @@ public record BrokerInsight(
         Metrics sensors,
         Supplier<CompletableFuture<List<Reassignment>>> reassignments,
         Supplier<CompletableFuture<List<OpenTransaction>>> transactions,
-        Supplier<CompletableFuture<Optional<OperationsState>>> operations) {
+        Supplier<CompletableFuture<Optional<OperationsState>>> operations,
+        Supplier<OptionalLong> zooKeeperUnreachableSinceMs,
+        Supplier<TopicSettings> topicSettings) {
 
     /** What this node knows of the controller. */
     public interface ControllerInsight {
@@ -64,6 +70,7 @@ public record BrokerInsight(
      *
      * @param bytesDone the bytes that the added replicas have copied
      * @param bytesToDo the bytes that they still have to copy
+     * @param unmeasured the leader or added replicas that did not report their size; their last known size counts, or else 0
      */
     public record Reassignment(
             String topic,
@@ -71,5 +78,6 @@ public record BrokerInsight(
             List<Integer> adding,
             List<Integer> removing,
             long bytesDone,
-            long bytesToDo) {}
+            long bytesToDo,
+            List<Integer> unmeasured) {}
 }

@@ -34,6 +34,17 @@ public final class Browser implements AutoCloseable {
             }
             return faults;""";
 
+    /** A word of over 32 characters, such as a long name, may be wider than a phone. */
+    private static final String BROKEN_WORDS = """
+            const broken = [], texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = document.createRange();
+            while (texts.nextNode()) for (const word of texts.currentNode.data.matchAll(/\\S+/g)) {
+              range.setStart(texts.currentNode, word.index);
+              range.setEnd(texts.currentNode, word.index + word[0].length);
+              const lines = new Set([...range.getClientRects()].filter(box => box.width > 0).map(box => Math.round(box.top)));
+              if (lines.size > 1 && word[0].length <= 32) broken.push(word[0]);
+            }
+            return broken;""";
+
     private final ChromeDriver driver;
 
     private Browser(ChromeDriver driver) {
@@ -98,6 +109,11 @@ public final class Browser implements AutoCloseable {
     /** What is wider than its own box, reaches out of the page, or lies on something else. */
     public List<?> layoutFaults() {
         return (List<?>) driver.executeScript(LAYOUT_FAULTS);
+    }
+
+    /** The words that continue on the next line. */
+    public List<?> brokenWords() {
+        return (List<?>) driver.executeScript(BROKEN_WORDS);
     }
 
     /** The addresses that pages have requested since the last call. */

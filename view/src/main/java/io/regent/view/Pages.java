@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,18 +35,8 @@ final class Pages implements HttpHandler {
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String JSON = "application/json";
 
-    /** The files of the live page, by path. */
-    private static final Map<String, String> FILES = Map.of(
-            "/",
-            "live.html",
-            "/live.js",
-            "live.js",
-            "/lanes.js",
-            "lanes.js",
-            "/operations.js",
-            "operations.js",
-            "/style.css",
-            "style.css");
+    /** The scripts and style sheets of the live page, which are resources of this package. */
+    private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(js|css)");
 
     private static final Map<String, String> FILE_TYPES = Map.of(
             "html",
@@ -178,8 +169,8 @@ final class Pages implements HttpHandler {
     }
 
     private static void file(HttpExchange exchange, String path) throws IOException {
-        String name = FILES.get(path);
-        if (name == null) {
+        String name = path.equals("/") ? "live.html" : FILE.matcher(path).matches() ? path.substring(1) : null;
+        if (name == null || Pages.class.getResource(name) == null) {
             reply(exchange, 404, "Not found. The available paths are /, /cluster, /metrics, /healthz and /readyz.");
             return;
         }

@@ -4,6 +4,7 @@ import io.regent.broker.BrokerInsight;
 import io.regent.broker.BrokerInsight.ControllerInsight;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.cluster.OperationsState;
+import io.regent.broker.cluster.TopicSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,6 +40,11 @@ public final class FakeCluster implements ControllerInsight {
     public volatile List<Finding> findings = List.of();
     public volatile List<PastTerm> terms = List.of();
     public volatile Optional<OperationsState> operations = Optional.empty();
+    public volatile OptionalLong zooKeeperUnreachableSinceMs = OptionalLong.empty();
+    public volatile TopicSettings settings = new TopicSettings(Map.of(), 1);
+
+    /** While it is set, requests for reassignments and transactions get no response. */
+    public volatile boolean hangs;
 
     private final Map<String, Uuid> topicIds = new HashMap<>();
     private volatile int controller = 1;
@@ -55,16 +62,33 @@ public final class FakeCluster implements ControllerInsight {
                 metadata,
                 this,
                 sensors,
-                () -> CompletableFuture.completedFuture(reassignments),
-                () -> CompletableFuture.completedFuture(transactions),
-                () -> CompletableFuture.completedFuture(operations));
+                () -> respond(reassignments),
+                () -> respond(transactions),
+                () -> CompletableFuture.completedFuture(operations),
+                () -> zooKeeperUnreachableSinceMs,
+                () -> settings);
+    }
+
+    private <T> CompletableFuture<T> respond(T value) {
+        return hangs ? new CompletableFuture<>() : CompletableFuture.completedFuture(value);
+    }
+
+    /** This broker has read the topic's configuration. */
+    public void configure(String topic, Map<String, String> overrides) {
+        Map<String, Map<String, String>> all = new HashMap<>(settings.overrides());
+        all.put(topic, overrides);
+        settings = new TopicSettings(all, settings.defaultMinIsr());
     }
 
     /** This node becomes the controller; the next announcement is its first. */
     public void elect(int node) {
+        elect(node, System.currentTimeMillis());
+    }
+
+    public void elect(int node, long atMs) {
         controller = node;
+        electedMs = atMs;
         epoch.incrementAndGet();
-        electedMs = System.currentTimeMillis();
     }
 
     public void die(int node) {

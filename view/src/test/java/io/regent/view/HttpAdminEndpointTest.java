@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.AdminEndpoint;
+import io.regent.broker.cluster.TopicSettings;
 import io.regent.controller.fitness.Finding;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -150,6 +151,80 @@ class HttpAdminEndpointTest {
                         .at("/changes/0/reason")
                         .asText())
                 .isEqualTo("new partition");
+    }
+
+    @Test
+    void partitionsThatRefuseWritesComeAfterLeaderlessOnesAndStillCountAsUnderReplicated() throws Exception {
+        cluster.settings = new TopicSettings(Map.of(), 2);
+        cluster.configure("lenient", Map.of("min.insync.replicas", "1"));
+        List.of("__consumer_offsets", "strict", "single", "without-leader")
+                .forEach(topic -> cluster.configure(topic, Map.of()));
+        cluster.announce(
+                List.of(1),
+                List.of(
+                        state("__consumer_offsets", 0, 1, List.of(1), List.of(1, 2)),
+                        state("lenient", 0, 1, List.of(1), List.of(1, 2)),
+                        state("single", 0, 1, List.of(1), List.of(1)),
+                        state("strict", 0, 1, List.of(1), List.of(1, 2)),
+                        state("without-leader", 0, -1, List.of(2), List.of(2))));
+        Awaitility.await().until(() -> json("/cluster").at("/partitions/total").asInt() == 5);
+
+        JsonNode partitions = json("/cluster").get("partitions");
+
+        assertThat(partitions.get("belowMinIsr").asInt()).isEqualTo(2);
+        assertThat(partitions.get("underReplicated").asInt()).isEqualTo(3);
+        assertThat(partitions.get("rows"))
+                .extracting(row ->
+                        row.get("topic").asText() + " " + row.get("condition").asText() + " " + row.get("belowMinIsr"))
+                .containsExactly(
+                        "without-leader leaderless false",
+                        "strict under-replicated true",
+                        "__consumer_offsets under-replicated true",
+                        "lenient under-replicated false",
+                        "single in-sync false");
+        assertThat(get("/metrics").body().lines())
+                .contains(
+                        "kafka_cluster_cluster_leaderlesspartitioncount 1.0",
+                        "kafka_cluster_cluster_underminisrpartitioncount 2.0");
+
+        cluster.configure("strict", Map.of("min.insync.replicas", "1"));
+        assertThat(json("/cluster").at("/partitions/belowMinIsr").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void whatIsNotKnownYetIsNullAndTheResponseStillComes() throws Exception {
+        cluster.hangs = true;
+
+        JsonNode starting = json("/cluster");
+
+        assertThat(starting.get("metadata").asText()).isEqualTo("unknown");
+        assertThat(List.of(
+                        "/reassignments",
+                        "/transactions",
+                        "/plan",
+                        "/partitions/total",
+                        "/partitions/leaderless",
+                        "/partitions/underReplicated",
+                        "/partitions/belowMinIsr"))
+                .allMatch(path -> starting.at(path).isNull());
+        assertThat(get("/metrics").body().lines()).contains("kafka_cluster_cluster_leaderlesspartitioncount NaN");
+
+        cluster.announce(List.of(1), List.of(state("settings-not-read", 0, 1, List.of(1), List.of(1, 2))));
+        Awaitility.await()
+                .until(() -> json("/cluster").at("/partitions/underReplicated").asInt() == 1);
+        assertThat(json("/cluster").at("/partitions/belowMinIsr").isNull()).isTrue();
+        assertThat(json("/cluster").at("/partitions/rows/0/belowMinIsr").isNull())
+                .isTrue();
+    }
+
+    @Test
+    void whatAnEarlierControllerAnnouncedIsCalledOutdated() throws Exception {
+        cluster.announce(List.of(1, 2), List.of());
+        Awaitility.await().until(() -> json("/cluster").get("metadata").asText().equals("current"));
+
+        cluster.elect(2, System.currentTimeMillis() - 60_000);
+
+        assertThat(json("/cluster").get("metadata").asText()).isEqualTo("outdated");
     }
 
     @ParameterizedTest

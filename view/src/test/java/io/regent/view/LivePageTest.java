@@ -91,7 +91,7 @@ class LivePageTest {
                 List.of(1, 2, 3),
                 List.of(state("a-topic-with-a-very-long-name.".repeat(8), 0, 1, List.of(1), List.of(1, 2, 3))));
         cluster.reassignments =
-                List.of(new Reassignment("orders", 1, List.of(3), List.of(1), 300_000_000, 700_000_000));
+                List.of(new Reassignment("orders", 1, List.of(3), List.of(1), 300_000_000, 700_000_000, List.of()));
         cluster.transactions = List.of(new OpenTransaction("payments-".repeat(9), "Ongoing", 1, 60_000, 3));
         cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.die(2);
@@ -257,8 +257,8 @@ class LivePageTest {
         cluster.announce(List.of(1, 3), orders(1, 3));
         cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.reassignments = List.of(
-                new Reassignment("orders", 0, List.of(3), List.of(1), 1, 1),
-                new Reassignment("orders", 7, List.of(3), List.of(1), 1, 1));
+                new Reassignment("orders", 0, List.of(3), List.of(1), 1, 1, List.of()),
+                new Reassignment("orders", 7, List.of(3), List.of(1), 1, 1, List.of()));
         browser.open(endpoint.url(), 1000, 900);
 
         await("#verdict", "Broker 3 is in maintenance. Broker 1 is drained. A plan is running.");

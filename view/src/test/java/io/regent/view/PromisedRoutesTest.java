@@ -39,7 +39,7 @@ class PromisedRoutesTest {
     /** A cluster after a failover, in which no list is empty and optional values are both present and absent. */
     @BeforeEach
     void serve() throws IOException {
-        cluster.reassignments = List.of(new Reassignment("orders", 0, List.of(3), List.of(1), 300, 700));
+        cluster.reassignments = List.of(new Reassignment("orders", 0, List.of(3), List.of(1), 300, 700, List.of()));
         cluster.transactions = List.of(new OpenTransaction("payments", "Ongoing", 1, 60_000, 3));
         cluster.terms = List.of(new PastTerm(1, 1, Map.of("elected", 5L)));
         endpoint = new HttpAdminEndpoint()

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -32,11 +33,15 @@ import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.test.TestingServer;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -308,8 +313,81 @@ class WatchedClusterIT {
         assertThat(check.exitValue()).isZero();
     }
 
-    /** Last, as it leaves a broker dead. The time depends on the machine, so it is printed and has no limit. */
+    @Test
+    void everyNodeSaysSinceWhenZooKeeperIsUnreachableAndWhenItIsBack() throws Exception {
+        long stoppedMs = System.currentTimeMillis();
+        zooKeeper.stop();
+        try {
+            awaitZooKeeper(false);
+            assertThat(cluster(BROKER_PROCESSES.getFirst())
+                            .at("/zookeeper/unreachableSince")
+                            .asLong())
+                    .isBetween(stoppedMs, System.currentTimeMillis());
+        } finally {
+            zooKeeper.restart();
+        }
+        awaitZooKeeper(true);
+    }
+
+    private static void awaitZooKeeper(boolean isReachable) {
+        int value = isReachable ? 1 : 0;
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertThat(BROKER_PROCESSES).allSatisfy(broker -> {
+                    assertThat(cluster(broker).at("/zookeeper/reachable").asText())
+                            .isEqualTo(String.valueOf(isReachable));
+                    assertThat(broker.get("metrics").body().lines())
+                            .contains(
+                                    "kafka_server_sessionexpirelistener_zookeeperreachable " + value,
+                                    "kafka_server_sessionexpirelistener_sessionstate{state=\"CONNECTED\"} " + value);
+                }));
+    }
+
+    /** It needs the dead broker that the test before leaves. */
     @Order(Integer.MAX_VALUE)
+    @Test
+    void aSurvivorFollowsMinInSyncReplicasAndShowsWhyAMoveToADeadBrokerWaits() throws Exception {
+        BrokerProcess watched = BROKER_PROCESSES.stream()
+                .filter(BrokerProcess::isAlive)
+                .findFirst()
+                .orElseThrow();
+        int dead = BROKER_PROCESSES.stream()
+                .filter(broker -> !broker.isAlive())
+                .findFirst()
+                .orElseThrow()
+                .id;
+        int other = 1 + 2 + 3 - watched.id - dead;
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", watched.address))) {
+            // The watched broker has no replica of this topic, so it has no log with the topic's settings.
+            admin.createTopics(List.of(new NewTopic("elsewhere", Map.of(0, List.of(other)))
+                            .configs(Map.of("min.insync.replicas", "2"))))
+                    .all()
+                    .get();
+            admin.alterPartitionReassignments(Map.of(
+                            new TopicPartition("elsewhere", 0),
+                            Optional.of(new NewPartitionReassignment(List.of(other, dead)))))
+                    .all()
+                    .get();
+            Awaitility.await().atMost(SOON).untilAsserted(() -> {
+                JsonNode json = cluster(watched);
+                assertThat(json.at("/partitions/belowMinIsr").asInt()).isEqualTo(1);
+                assertThat(json.at("/reassignments/0/obstacle").asText()).isEqualTo("broker " + dead + " is down");
+            });
+
+            AlterConfigOp three =
+                    new AlterConfigOp(new ConfigEntry("min.insync.replicas", "3"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(three)))
+                    .all()
+                    .get();
+            Awaitility.await()
+                    .atMost(SOON)
+                    .until(() -> cluster(watched).at("/partitions/belowMinIsr").asInt() == 13);
+        }
+    }
+
+    /** Late, as it leaves a broker dead. The time depends on the machine, so it is printed and has no limit. */
+    @Order(Integer.MAX_VALUE - 1)
     @Test
     void anOpenPageShowsTheNewControllerAfterTheOldOneWasKilled() throws Exception {
         // A broker that has just started may not have heard of the controller yet.

@@ -5,6 +5,7 @@ import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.StoredPasswords;
 import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.quota.ClientQuotas;
 import io.regent.controller.zk.registry.ConfigChangeWatcher;
 import io.regent.controller.zk.registry.VersionedConfig;
@@ -15,7 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.kafka.security.CredentialProvider;
+import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.util.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,12 +38,14 @@ public final class ConfigFeeds {
     private final InitialState initial;
     private final VersionedConfigReader reads;
     private final ConfigReader reader;
+    private final Executor executor;
     private final List<EntityConfigCache> feeds = new ArrayList<>();
 
     /** @param executor runs the updates one after the other */
     public ConfigFeeds(ClusterConnection cluster, InitialState initial, Executor executor) {
         this.cluster = cluster;
         this.initial = initial;
+        this.executor = executor;
         this.reads = new VersionedConfigReader(cluster.session(), cluster.clusterId());
         this.reader = ConfigReader.of(reads, executor);
     }
@@ -89,6 +94,16 @@ public final class ConfigFeeds {
         topics.cache().add(initial.topicConfigs());
         feeds.add(topics.cache());
         return topics;
+    }
+
+    /** Follows the settings of all announced topics. The supplier may be called by any thread. */
+    public Supplier<TopicSettings> allTopicSettings(MetadataCache metadata, DynamicConfig config) {
+        TopicSettingsMirror mirror = new TopicSettingsMirror(metadata, reader, executor);
+        config.addListener(
+                now -> mirror.setDefaultMinIsr(now.effective().getInt(ServerLogConfigs.MIN_IN_SYNC_REPLICAS_CONFIG)));
+        metadata.addListener(mirror);
+        feeds.add(mirror.cache());
+        return mirror::current;
     }
 
     /** Starts to watch for changes. Those since {@link InitialState#read} are still reported. */

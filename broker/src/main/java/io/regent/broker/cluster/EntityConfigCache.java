@@ -116,7 +116,8 @@ final class EntityConfigCache {
         });
     }
 
-    private void read(Collection<String> names) {
+    /** Reads these configurations now. */
+    void read(Collection<String> names) {
         if (names.isEmpty()) {
             return;
         }

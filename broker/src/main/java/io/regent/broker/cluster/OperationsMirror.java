@@ -2,6 +2,7 @@ package io.regent.broker.cluster;
 
 import io.regent.controller.zk.registry.OperationZnodes;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -18,11 +19,15 @@ public final class OperationsMirror {
     /** Enough for a healthy ZooKeeper, and short enough for a page to stay live without one. */
     private static final long WAIT_MS = 200;
 
+    /** A read that takes longer means that ZooKeeper hangs. One that waits behind a large takeover is faster. */
+    private static final long STALLED_MS = 5_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(OperationsMirror.class);
 
     private final OperationZnodes znodes;
     private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
     private long readingSinceNs = System.nanoTime() - MIN_INTERVAL_NS;
+    private long readingSinceMs;
     private volatile Optional<OperationsState> last = Optional.empty();
 
     public OperationsMirror(ClusterConnection cluster) {
@@ -35,22 +40,27 @@ public final class OperationsMirror {
     }
 
     /** Reads the state again. If ZooKeeper does not respond within a moment, the future has the state that was read last. */
-    public CompletableFuture<Optional<OperationsState>> read() {
+    public synchronized CompletableFuture<Optional<OperationsState>> read() {
         refresh();
-        return reading()
-                .copy()
-                .completeOnTimeout(null, WAIT_MS, TimeUnit.MILLISECONDS)
+        return reading.copy()
+                .completeOnTimeout(null, Math.max(0, WAIT_MS - readingForMs()), TimeUnit.MILLISECONDS)
                 .thenApply(done -> last);
     }
 
-    private synchronized CompletableFuture<Void> reading() {
-        return reading;
+    /** When the read in progress began, in milliseconds since 1970; empty unless it is overdue. */
+    public synchronized OptionalLong stalledSinceMs() {
+        return reading.isDone() || readingForMs() < STALLED_MS ? OptionalLong.empty() : OptionalLong.of(readingSinceMs);
+    }
+
+    private long readingForMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readingSinceNs);
     }
 
     /** Starts a read, unless one is in progress or very recent. */
     public synchronized void refresh() {
         if (reading.isDone() && System.nanoTime() - readingSinceNs >= MIN_INTERVAL_NS) {
             readingSinceNs = System.nanoTime();
+            readingSinceMs = System.currentTimeMillis();
             reading = znodes.read()
                     .thenAcceptBoth(
                             znodes.readHealing(),

@@ -1,6 +1,5 @@
 package io.regent.broker.cluster;
 
-import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.ControllerChannel;
@@ -48,6 +47,9 @@ public final class RunningReassignments implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningReassignments.class);
     private static final int TIMEOUT_MS = 5_000;
 
+    /** Short, so that a broker that hangs does not hide the progress of the others. */
+    private static final int SIZES_TIMEOUT_MS = 2_000;
+
     private record Replica(int broker, TopicPartition partition) {}
 
     private final ControllerChannel controller;
@@ -57,20 +59,20 @@ public final class RunningReassignments implements AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("reassignments").factory());
 
+    /** The last known sizes of the replicas that are involved. Only {@link #thread} uses it. */
+    private Map<Replica, Long> known = Map.of();
+
     public RunningReassignments(
-            int brokerId,
-            BrokerConfig config,
-            OutgoingSecurity outgoing,
-            ControllerChannel controller,
-            MetadataCache metadata) {
+            int brokerId, OutgoingSecurity outgoing, ControllerChannel controller, MetadataCache metadata) {
+
         this.controller = controller;
         this.metadata = metadata;
         this.listener = outgoing.listener();
-        this.brokers = new BlockingSender(
-                "broker-" + brokerId + "-reassignments", outgoing, config.controllerSocketTimeoutMs(), Time.SYSTEM);
+        this.brokers =
+                new BlockingSender("broker-" + brokerId + "-reassignments", outgoing, SIZES_TIMEOUT_MS, Time.SYSTEM);
     }
 
-    /** Fails if no controller responds in time. A replica whose broker does not respond counts as empty. */
+    /** Fails if no controller responds in time.  */
     public CompletableFuture<List<Reassignment>> read() {
         ListPartitionReassignmentsRequest.Builder request = new ListPartitionReassignmentsRequest.Builder(
                 new ListPartitionReassignmentsRequestData().setTimeoutMs(TIMEOUT_MS));
@@ -82,30 +84,38 @@ public final class RunningReassignments implements AutoCloseable {
     }
 
     private List<Reassignment> progress(ListPartitionReassignmentsResponseData running) {
-        if (running.topics().isEmpty()) {
-            return List.of();
-        }
         MetadataSnapshot now = metadata.current();
-        Map<Replica, Long> sizes = sizes(running, now);
+        Map<Replica, Long> measured = sizes(running, now);
+        Map<Replica, Long> sizes = new HashMap<>();
         List<Reassignment> all = new ArrayList<>();
         for (OngoingTopicReassignment topic : running.topics()) {
             for (OngoingPartitionReassignment each : topic.partitions()) {
                 TopicPartition partition = new TopicPartition(topic.name(), each.partitionIndex());
+                for (int id : each.replicas()) {
+                    Replica replica = new Replica(id, partition);
+                    sizes.put(replica, measured.getOrDefault(replica, known.getOrDefault(replica, 0L)));
+                }
                 int leader =
                         now.partition(partition).map(PartitionMetadata::leader).orElse(-1);
                 long whole = sizes.getOrDefault(new Replica(leader, partition), 0L);
                 long done = each.addingReplicas().stream()
                         .mapToLong(id -> Math.min(whole, sizes.getOrDefault(new Replica(id, partition), 0L)))
                         .sum();
+                List<Integer> unmeasured = each.replicas().stream()
+                        .filter(id -> id == leader || each.addingReplicas().contains(id))
+                        .filter(id -> !measured.containsKey(new Replica(id, partition)))
+                        .toList();
                 all.add(new Reassignment(
                         topic.name(),
                         each.partitionIndex(),
                         List.copyOf(each.addingReplicas()),
                         List.copyOf(each.removingReplicas()),
                         done,
-                        whole * each.addingReplicas().size() - done));
+                        whole * each.addingReplicas().size() - done,
+                        unmeasured));
             }
         }
+        known = sizes;
         return all;
     }
 
@@ -136,7 +146,7 @@ public final class RunningReassignments implements AutoCloseable {
                     brokers.send(broker, new DescribeLogDirsRequest.Builder(wanted), BlockingSender.Interruption.NONE)
                             .responseBody();
         } catch (IOException | ApiException e) {
-            LOG.debug("Cannot read the replica sizes of broker {}; they count as empty", broker, e);
+            LOG.debug("Cannot read the replica sizes of broker {}", broker, e);
             return;
         }
         for (DescribeLogDirsResponseData.DescribeLogDirsResult dir :

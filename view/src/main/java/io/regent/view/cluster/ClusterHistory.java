@@ -1,5 +1,6 @@
 package io.regent.view.cluster;
 
+import io.regent.broker.cluster.TopicSettings;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -7,6 +8,7 @@ import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +18,9 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Follows what the controller announces, and remembers the last changes.
@@ -34,6 +38,7 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
 
     private record Announcement(long atMs, MetadataSnapshot snapshot) {}
 
+    private final Supplier<TopicSettings> settings;
     private final LongSupplier clockMs;
     private final BlockingQueue<Announcement> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
     private final Thread thread;
@@ -45,9 +50,10 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     private Overview newest;
 
     /** @param clockMs milliseconds since 1970 */
-    ClusterHistory(MetadataSnapshot now, LongSupplier clockMs) {
+    ClusterHistory(MetadataSnapshot now, Supplier<TopicSettings> settings, LongSupplier clockMs) {
+        this.settings = settings;
         this.clockMs = clockMs;
-        this.newest = Overview.of(now);
+        this.newest = Overview.of(now, settings.get());
         now.aliveBrokers().forEach(broker -> brokers.put(broker.id(), broker));
         this.thread = Thread.ofPlatform().daemon().name("cluster-history").unstarted(this::run);
     }
@@ -79,8 +85,10 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
 
     /** Compares a snapshot with the one before. */
     void add(long atMs, MetadataSnapshot snapshot) {
-        Overview now = Overview.of(snapshot);
-        List<Change> found = changesTo(snapshot, overview().snapshot(), atMs);
+        Overview now = Overview.of(snapshot, settings.get());
+        List<Change> found = changesTo(snapshot, lastSnapshot(), atMs);
+        // Changes are shown newest first, so this puts those of internal topics last.
+        found.sort(Comparator.comparing(change -> !Topic.isInternal(change.topic())));
         Moment moment = new Moment(
                 atMs,
                 snapshot.controllerId(),
@@ -152,7 +160,16 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
         }
     }
 
+    private synchronized MetadataSnapshot lastSnapshot() {
+        return newest.snapshot();
+    }
+
+    /** The newest announcement, with the current settings of the topics. */
     synchronized Overview overview() {
+        TopicSettings current = settings.get();
+        if (!newest.settings().equals(current)) {
+            newest = Overview.of(newest.snapshot(), current);
+        }
         return newest;
     }
 

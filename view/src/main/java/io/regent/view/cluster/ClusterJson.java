@@ -3,7 +3,6 @@ package io.regent.view.cluster;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.regent.broker.BrokerInsight;
-import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.cluster.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
@@ -15,6 +14,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
@@ -27,18 +30,25 @@ public final class ClusterJson implements AutoCloseable {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int SHOWN_CHANGES = 50;
 
+    /** A new controller reaches all brokers within this time, even in a large cluster. */
+    private static final long ANNOUNCEMENT_MS = 10_000;
+
     private final BrokerInsight broker;
     private final ClusterHistory history;
     private final Terms terms;
-    private final Latest<List<Reassignment>> reassignments;
+    private final ClusterGauges gauges;
+    private final ReassignmentsJson reassignments;
     private final TransactionsJson transactions;
 
     public ClusterJson(BrokerInsight broker) {
         this.broker = broker;
-        this.history = new ClusterHistory(broker.metadata().current(), System::currentTimeMillis);
+        this.history =
+                new ClusterHistory(broker.metadata().current(), broker.topicSettings(), System::currentTimeMillis);
+        this.gauges = new ClusterGauges(history::overview);
         this.terms = new Terms(broker.brokerId(), broker.controller());
         this.transactions = new TransactionsJson(broker.transactions(), System::currentTimeMillis);
-        this.reassignments = new Latest<>(List.of(), broker.reassignments());
+        this.reassignments =
+                new ReassignmentsJson(broker.reassignments(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         broker.metadata().addListener(history);
         broker.metadata().addListener((now, deleted) -> terms.refresh());
         history.start();
@@ -47,36 +57,26 @@ public final class ClusterJson implements AutoCloseable {
     /** Writes the cluster, with the partitions that are wanted. */
     public void write(OutputStream out, ClusterQuery query) throws IOException {
         terms.refresh();
+        // All three are requested before any is awaited, so that their waits overlap.
+        var moving = reassignments.read();
+        var open = transactions.read();
         Optional<OperationsState> operations = broker.operations().get().join();
+        CompletableFuture.allOf(moving, open).join();
         Overview overview = history.overview();
-        Overview.Page page = overview.page(query.filter(), query.troubled(), query.offset(), query.limit());
         try (JsonGenerator json = JSON.createGenerator(out)) {
             json.writeStartObject();
             json.writeNumberField("at", System.currentTimeMillis());
             json.writeStringField("clusterId", broker.clusterId());
             json.writeNumberField("broker", broker.brokerId());
+            zooKeeper(json);
+            json.writeStringField("metadata", metadata(overview));
             controller(json, overview.snapshot());
             findings(json);
             brokers(json, overview, operations);
-            json.writeObjectFieldStart("partitions");
-            json.writeNumberField("total", overview.snapshot().partitionCount());
-            json.writeNumberField("leaderless", overview.leaderless());
-            json.writeNumberField("underReplicated", overview.underReplicated());
-            json.writeNumberField("matching", page.matching());
-            json.writeNumberField("offset", query.offset());
-            json.writeArrayFieldStart("rows");
-            for (Overview.Row row : page.rows()) {
-                json.writeStartObject();
-                json.writeStringField("topic", row.topic());
-                json.writeStringField("condition", row.condition().text());
-                state(json, row.state());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-            reassignments(json);
+            partitions(json, overview, query);
+            ReassignmentsJson.write(json, moving.join(), overview.snapshot());
             OperationsJson.write(json, operations);
-            transactions.write(json);
+            TransactionsJson.write(json, open.join());
             terms(json);
             changes(json, history.changes(SHOWN_CHANGES));
             timeline(json);
@@ -108,6 +108,61 @@ public final class ClusterJson implements AutoCloseable {
             json.writeEndObject();
         }
         return true;
+    }
+
+    private void zooKeeper(JsonGenerator json) throws IOException {
+        OptionalLong sinceMs = broker.zooKeeperUnreachableSinceMs().get();
+        json.writeObjectFieldStart("zookeeper");
+        json.writeBooleanField("reachable", sinceMs.isEmpty());
+        OperationsJson.number(json, "unreachableSince", sinceMs);
+        json.writeEndObject();
+    }
+
+    /** Outdated: the active controller sends this node nothing, as it does with a controller-only node. */
+    private String metadata(Overview overview) {
+        if (!overview.isKnown()) {
+            return "unknown";
+        }
+        boolean isOutdated = terms.all().stream()
+                .filter(term -> term.epoch() == broker.controller().epoch())
+                .filter(term -> System.currentTimeMillis() - term.sinceMs() > ANNOUNCEMENT_MS)
+                .anyMatch(term -> !overview.snapshot().controllerId().equals(OptionalInt.of(term.controller())));
+        return isOutdated ? "outdated" : "current";
+    }
+
+    private static void partitions(JsonGenerator json, Overview overview, ClusterQuery query) throws IOException {
+        Overview.Page page = overview.page(query.filter(), query.troubled(), query.offset(), query.limit());
+        boolean isKnown = overview.isKnown();
+        json.writeObjectFieldStart("partitions");
+        json.writeObjectField("total", isKnown ? overview.snapshot().partitionCount() : null);
+        json.writeObjectField("leaderless", isKnown ? overview.leaderless() : null);
+        json.writeObjectField("belowMinIsr", isKnown ? orNull(overview.belowMinIsr()) : null);
+        json.writeObjectField("underReplicated", isKnown ? overview.underReplicated() : null);
+        json.writeObjectField("matching", isKnown ? page.matching() : null);
+        json.writeNumberField("offset", query.offset());
+        json.writeArrayFieldStart("rows");
+        for (Overview.Row row : page.rows()) {
+            json.writeStartObject();
+            row(json, row);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    /** The fields of one partition. Scripts select by {@code condition}, so one below its minimum is "under-replicated" there. */
+    static void row(JsonGenerator json, Overview.Row row) throws IOException {
+        boolean isBelowMinIsr = row.condition() == Overview.Condition.BELOW_MIN_ISR;
+        json.writeStringField("topic", row.topic());
+        json.writeStringField(
+                "condition", (isBelowMinIsr ? Overview.Condition.UNDER_REPLICATED : row.condition()).text());
+        json.writeObjectField("belowMinIsr", row.isUncertain() ? null : isBelowMinIsr);
+        json.writeObjectField("minIsr", orNull(row.minIsr()));
+        state(json, row.state());
+    }
+
+    private static Integer orNull(OptionalInt value) {
+        return value.isPresent() ? value.getAsInt() : null;
     }
 
     private void controller(JsonGenerator json, MetadataSnapshot now) throws IOException {
@@ -157,6 +212,7 @@ public final class ClusterJson implements AutoCloseable {
                     "address", node.map(it -> it.host() + ":" + it.port()).orElse(null));
             json.writeStringField("rack", node.map(Node::rack).orElse(null));
             json.writeNumberField("leads", each.getValue().leads());
+            json.writeNumberField("preferred", each.getValue().preferred());
             json.writeNumberField("stores", each.getValue().stores());
             OperationsJson.writeMarks(json, operations, id);
             json.writeEndObject();
@@ -185,21 +241,6 @@ public final class ClusterJson implements AutoCloseable {
         json.writeArrayFieldStart(field);
         for (int id : ids) {
             json.writeNumber(id);
-        }
-        json.writeEndArray();
-    }
-
-    private void reassignments(JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("reassignments");
-        for (Reassignment each : reassignments.get()) {
-            json.writeStartObject();
-            json.writeStringField("topic", each.topic());
-            json.writeNumberField("partition", each.partition());
-            ids(json, "adding", each.adding());
-            ids(json, "removing", each.removing());
-            json.writeNumberField("bytesDone", each.bytesDone());
-            json.writeNumberField("bytesToDo", each.bytesToDo());
-            json.writeEndObject();
         }
         json.writeEndArray();
     }
@@ -278,6 +319,7 @@ public final class ClusterJson implements AutoCloseable {
 
     @Override
     public void close() {
+        gauges.close();
         history.close();
     }
 }

@@ -1,49 +1,65 @@
 package io.regent.view.cluster;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Caches a value that is expensive for the broker to compute. It is refreshed only when read, at most every two seconds. Any
- * thread.
+ * Caches a value that is expensive for the broker to compute. It is refreshed only when read, at most every two seconds, and one
+ * refresh at a time. Any thread.
  */
 final class Latest<T> {
     static final long INTERVAL_MS = 2_000;
 
+    /** An older value counts as not known. This bridges a refresh that fails during a failover, or waits for a broker that hangs. */
+    static final long MAX_AGE_MS = 6_000;
+
     /** Long enough for a healthy broker, so that a single request gets the current value. The page polls every 250 ms. */
     private static final long WAIT_MS = 100;
 
+    /** Without a value, a request waits until connections are open too, but still gets its response within a second. */
+    private static final long FIRST_WAIT_MS = 800;
+
+    private record Reading<T>(long atMs, T value) {}
+
     private final Supplier<CompletableFuture<T>> source;
     private final LongSupplier clockMs;
-    private final AtomicLong requestedMs;
-    private volatile T latest;
+    private volatile Optional<Reading<T>> latest = Optional.empty();
 
-    Latest(T initial, Supplier<CompletableFuture<T>> source) {
-        this(initial, source, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    // Guarded by this.
+    private CompletableFuture<Void> refresh = CompletableFuture.completedFuture(null);
+    private long requestedMs;
+
+    Latest(Supplier<CompletableFuture<T>> source) {
+        this(source, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /** @param clockMs a monotonic clock, with any origin */
-    Latest(T initial, Supplier<CompletableFuture<T>> source, LongSupplier clockMs) {
-        this.latest = initial;
+    Latest(Supplier<CompletableFuture<T>> source, LongSupplier clockMs) {
         this.source = source;
         this.clockMs = clockMs;
-        this.requestedMs = new AtomicLong(clockMs.getAsLong() - INTERVAL_MS);
+        this.requestedMs = clockMs.getAsLong() - INTERVAL_MS;
     }
 
-    T get() {
-        long before = requestedMs.get();
+    /** Completes within a second and never fails. Empty if the value is not known, as when there is no controller. */
+    synchronized CompletableFuture<Optional<T>> read() {
         long nowMs = clockMs.getAsLong();
-        if (nowMs - before >= INTERVAL_MS && requestedMs.compareAndSet(before, nowMs)) {
-            // If the refresh fails, as when there is no controller, the last value stays.
-            source.get()
-                    .thenAccept(found -> latest = found)
-                    .exceptionally(error -> null)
-                    .completeOnTimeout(null, WAIT_MS, TimeUnit.MILLISECONDS)
-                    .join();
+        if (refresh.isDone() && nowMs - requestedMs >= INTERVAL_MS) {
+            requestedMs = nowMs;
+            refresh = source.get()
+                    .thenAccept(found -> latest = Optional.of(new Reading<>(clockMs.getAsLong(), found)))
+                    .exceptionally(failure -> null);
         }
-        return latest;
+        long deadlineMs = requestedMs + (recent().isPresent() ? WAIT_MS : FIRST_WAIT_MS);
+        return refresh.copy()
+                .completeOnTimeout(null, Math.max(0, deadlineMs - nowMs), TimeUnit.MILLISECONDS)
+                .thenApply(done -> recent());
+    }
+
+    private Optional<T> recent() {
+        return latest.filter(reading -> clockMs.getAsLong() - reading.atMs() <= MAX_AGE_MS)
+                .map(Reading::value);
     }
 }

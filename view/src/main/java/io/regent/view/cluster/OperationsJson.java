@@ -158,7 +158,7 @@ final class OperationsJson {
         json.writeNumberField("partition", partition.partition());
     }
 
-    private static void number(JsonGenerator json, String field, OptionalLong value) throws IOException {
+    static void number(JsonGenerator json, String field, OptionalLong value) throws IOException {
         if (value.isPresent()) {
             json.writeNumberField(field, value.getAsLong());
         } else {

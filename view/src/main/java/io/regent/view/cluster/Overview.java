@@ -1,5 +1,6 @@
 package io.regent.view.cluster;
 
+import io.regent.broker.cluster.TopicSettings;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
@@ -7,29 +8,36 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
 
 /**
- * The partitions of one snapshot, counted, and in the order in which people want to see them: without a leader first, then
- * under-replicated, then by name. Immutable; any thread.
+ * The partitions of one snapshot, counted, and in the order in which people want to see them: the worst condition first, then
+ * internal topics last, then by name. Immutable; any thread.
  *
- * @param topics by name
+ * @param topics in that order
  * @param troubled the unhealthy partitions, worst first
+ * @param belowMinIsr how many partitions have a leader but refuse {@code acks=all}; empty if that depends on settings that are not known
+ * @param underReplicated how many have a leader and lack a replica in their ISR, including those below their minimum
  * @param brokers what each broker that is live or has replicas leads and stores, by id
  */
 record Overview(
         MetadataSnapshot snapshot,
+        TopicSettings settings,
         List<TopicMetadata> topics,
         List<Row> troubled,
         int leaderless,
+        OptionalInt belowMinIsr,
         int underReplicated,
         SortedMap<Integer, Load> brokers) {
 
     /** The condition of a partition, worst first. */
     enum Condition {
         LEADERLESS,
+        BELOW_MIN_ISR,
         UNDER_REPLICATED,
         IN_SYNC;
 
@@ -39,49 +47,92 @@ record Overview(
         }
     }
 
-    record Row(String topic, PartitionMetadata state, Condition condition) {}
+    /** @param minIsr as its leader applies it: at most the number of replicas. Empty if the topic's settings are not known */
+    record Row(String topic, PartitionMetadata state, Condition condition, OptionalInt minIsr) {
 
-    record Load(int leads, int stores) {
-        private static final Load NONE = new Load(0, 0);
+        /** Whether the partition might be below its minimum, although its condition does not say so. */
+        boolean isUncertain() {
+            return condition == Condition.UNDER_REPLICATED && minIsr.isEmpty();
+        }
+    }
+
+    /** @param preferred for how many partitions the broker is the preferred leader */
+    record Load(int leads, int preferred, int stores) {
+        private static final Load NONE = new Load(0, 0, 0);
 
         private static Load sum(Load one, Load other) {
-            return new Load(one.leads + other.leads, one.stores + other.stores);
+            return new Load(one.leads + other.leads, one.preferred + other.preferred, one.stores + other.stores);
         }
     }
 
     /** Takes some milliseconds for 200,000 partitions. */
-    static Overview of(MetadataSnapshot snapshot) {
+    static Overview of(MetadataSnapshot snapshot, TopicSettings settings) {
         List<TopicMetadata> topics = new ArrayList<>(snapshot.topics());
-        topics.sort(Comparator.comparing(TopicMetadata::name));
+        topics.sort(Comparator.comparing((TopicMetadata topic) -> Topic.isInternal(topic.name()))
+                .thenComparing(TopicMetadata::name));
         List<Row> troubled = new ArrayList<>();
-        Map<Integer, Load> loads = new TreeMap<>();
+        SortedMap<Integer, Load> loads = new TreeMap<>();
         snapshot.aliveBrokers().forEach(broker -> loads.put(broker.id(), Load.NONE));
         for (TopicMetadata topic : topics) {
-            topic.partitions().forEach(state -> {
-                Row row = row(snapshot, topic.name(), state);
+            rows(snapshot, settings, topic).forEach(row -> {
                 if (row.condition() != Condition.IN_SYNC) {
                     troubled.add(row);
                 }
-                state.replicas().forEach(id -> loads.merge(id, new Load(0, 1), Load::sum));
-                if (state.hasLeader()) {
-                    loads.merge(state.leader(), new Load(1, 0), Load::sum);
+                PartitionMetadata state = row.state();
+                for (int id : state.replicas()) {
+                    loads.merge(
+                            id,
+                            new Load(
+                                    id == state.leader() ? 1 : 0,
+                                    id == state.replicas().getFirst() ? 1 : 0,
+                                    1),
+                            Load::sum);
                 }
             });
         }
-        // It keeps the order of names among equals.
+        // It keeps the order of topics among equals.
         troubled.sort(Comparator.comparing(Row::condition));
-        int leaderless = (int) troubled.stream()
-                .filter(row -> row.condition() == Condition.LEADERLESS)
-                .count();
-        return new Overview(snapshot, topics, troubled, leaderless, troubled.size() - leaderless, new TreeMap<>(loads));
+        int leaderless = count(troubled, Condition.LEADERLESS);
+        OptionalInt belowMinIsr = troubled.stream().anyMatch(Row::isUncertain)
+                ? OptionalInt.empty()
+                : OptionalInt.of(count(troubled, Condition.BELOW_MIN_ISR));
+        return new Overview(
+                snapshot, settings, topics, troubled, leaderless, belowMinIsr, troubled.size() - leaderless, loads);
     }
 
-    private static Row row(MetadataSnapshot snapshot, String topic, PartitionMetadata state) {
-        boolean led = state.hasLeader() && snapshot.isAlive(state.leader());
-        Condition condition = !led
-                ? Condition.LEADERLESS
-                : state.isr().size() < state.replicas().size() ? Condition.UNDER_REPLICATED : Condition.IN_SYNC;
-        return new Row(topic, state, condition);
+    private static int count(List<Row> rows, Condition condition) {
+        return (int) rows.stream().filter(row -> row.condition() == condition).count();
+    }
+
+    /** False until the controller's first announcement. Nothing is known of brokers and partitions until then. */
+    boolean isKnown() {
+        return snapshot.controllerId().isPresent() || !snapshot.aliveBrokers().isEmpty();
+    }
+
+    /** The partitions of a topic, in the order of their numbers. */
+    Stream<Row> rows(TopicMetadata topic) {
+        return rows(snapshot, settings, topic);
+    }
+
+    private static Stream<Row> rows(MetadataSnapshot snapshot, TopicSettings settings, TopicMetadata topic) {
+        OptionalInt setting = settings.minIsr(topic.name());
+        return topic.partitions().map(state -> {
+            OptionalInt minIsr = setting.isEmpty()
+                    ? setting
+                    : OptionalInt.of(
+                            Math.min(setting.getAsInt(), state.replicas().size()));
+            return new Row(topic.name(), state, condition(snapshot, state, minIsr), minIsr);
+        });
+    }
+
+    private static Condition condition(MetadataSnapshot snapshot, PartitionMetadata state, OptionalInt minIsr) {
+        if (!state.hasLeader() || !snapshot.isAlive(state.leader())) {
+            return Condition.LEADERLESS;
+        }
+        if (state.isr().size() < minIsr.orElse(0)) {
+            return Condition.BELOW_MIN_ISR;
+        }
+        return state.isr().size() < state.replicas().size() ? Condition.UNDER_REPLICATED : Condition.IN_SYNC;
     }
 
     /** A part of a list, and how long all of it is. */
@@ -108,8 +159,7 @@ record Overview(
             if (!topic.name().contains(filter)) {
                 continue;
             }
-            for (PartitionMetadata state : topic.partitions().toList()) {
-                Row row = row(snapshot, topic.name(), state);
+            for (Row row : rows(topic).toList()) {
                 if (row.condition() == Condition.IN_SYNC && matching++ >= offset && rows.size() < limit) {
                     rows.add(row);
                 }

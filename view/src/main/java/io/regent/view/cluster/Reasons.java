@@ -25,7 +25,8 @@ final class Reasons {
                     + (before.hasLeader() ? ": " + down(List.of(before.leader()), alive) : "");
         }
         if (!before.replicas().equals(after.replicas())) {
-            return "a reassignment changed the replicas";
+            return reassigned(
+                    without(after.replicas(), before.replicas()), without(before.replicas(), after.replicas()));
         }
         if (before.hasLeader() && before.leader() != after.leader()) {
             return leaderChanged(before, after, alive);
@@ -39,6 +40,15 @@ final class Reasons {
             return down(left, alive);
         }
         return joined.isEmpty() ? "new epoch" : brokers(joined) + " in sync again";
+    }
+
+    private static String reassigned(List<Integer> added, List<Integer> removed) {
+        if (!added.isEmpty()) {
+            return brokers(added) + " added by a reassignment";
+        }
+        return removed.isEmpty()
+                ? "a reassignment changed the order of the replicas"
+                : brokers(removed) + " removed by a reassignment";
     }
 
     private static String leaderChanged(PartitionMetadata before, PartitionMetadata after, IntPredicate alive) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -23,12 +24,12 @@ final class TransactionsJson {
             .metricName("PartitionsWithLateTransactionsCount", Map.of());
 
     /** Ages are as of the time of the sample: the transactions may have ended since. */
-    private record Sample(long atMs, List<OpenTransaction> open, int latePartitions) {}
+    record Sample(long atMs, List<OpenTransaction> open, int latePartitions) {}
 
     private final Latest<Sample> latest;
 
     TransactionsJson(Supplier<CompletableFuture<List<OpenTransaction>>> source, LongSupplier clockMs) {
-        latest = new Latest<>(new Sample(0, List.of(), 0), () -> {
+        latest = new Latest<>(() -> {
             // Counted here, and not on the coordinator's thread.
             int latePartitions = latePartitions();
             return source.get().thenApply(open -> new Sample(clockMs.getAsLong(), open, latePartitions));
@@ -41,8 +42,16 @@ final class TransactionsJson {
                 : 0;
     }
 
-    void write(JsonGenerator json) throws IOException {
-        Sample sample = latest.get();
+    CompletableFuture<Optional<Sample>> read() {
+        return latest.read();
+    }
+
+    static void write(JsonGenerator json, Optional<Sample> known) throws IOException {
+        if (known.isEmpty()) {
+            json.writeNullField("transactions");
+            return;
+        }
+        Sample sample = known.get();
         List<OpenTransaction> shown = sample.open().stream()
                 .sorted(Comparator.comparing((OpenTransaction each) -> !each.isLate(sample.atMs()))
                         .thenComparingLong(OpenTransaction::startedMs))

@@ -9,6 +9,7 @@ import com.yammer.metrics.core.MetricName;
 import com.yammer.metrics.core.MetricsRegistry;
 import com.yammer.metrics.core.Timer;
 import com.yammer.metrics.stats.Snapshot;
+import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.view.metrics.Exposition.MetricType;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class YammerMetrics {
     private static final String PER_SECOND = "persec";
     private static final String PERCENT = "percent";
+    private static final String SESSION_STATE = "kafka_server_sessionexpirelistener_sessionstate";
 
     /** Suffixes that Prometheus gives a meaning, which a gauge has by chance. */
     private static final String RESERVED = ".*_(count|sum|total|bucket)";
@@ -46,9 +48,11 @@ final class YammerMetrics {
     private static void add(Exposition out, BeanName bean, String help, Metric metric) {
         switch (metric) {
             case Gauge<?> gauge -> {
-                // Texts, such as the state of a session, have no place in Prometheus.
-                if (valueOf(gauge) instanceof Number value) {
-                    gauge(out, bean, help, value);
+                Object value = valueOf(gauge);
+                if (value instanceof Number number) {
+                    gauge(out, bean, help, number);
+                } else if (value != null && bean.prefix().equals(SESSION_STATE)) {
+                    sessionState(out, help, value);
                 }
             }
             case Timer timer -> summary(out, bean, help, timer.getSnapshot(), timer.count(), timer.sum());
@@ -74,6 +78,18 @@ final class YammerMetrics {
         out.add(name, name.matches(RESERVED) ? MetricType.UNTYPED : MetricType.GAUGE, help, bean.labels(), value);
         if (name.endsWith(PERCENT)) {
             out.add(withUnderscore(name), MetricType.GAUGE, help, bean.labels(), value);
+        }
+    }
+
+    /** Prometheus has no texts, so each state is a series, and the current one has the value 1. */
+    private static void sessionState(Exposition out, String help, Object current) {
+        for (ZooKeeperSession.State state : ZooKeeperSession.State.values()) {
+            out.add(
+                    SESSION_STATE,
+                    MetricType.GAUGE,
+                    help,
+                    Exposition.labels(Map.of("state", state.name())),
+                    state.name().equals(current) ? 1 : 0);
         }
     }
 

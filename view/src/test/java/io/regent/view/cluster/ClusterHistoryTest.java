@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class ClusterHistoryTest {
     private final FakeCluster cluster = new FakeCluster();
-    private final ClusterHistory history = new ClusterHistory(cluster.metadata.current(), () -> 0);
+    private final ClusterHistory history =
+            new ClusterHistory(cluster.metadata.current(), () -> cluster.settings, () -> 0);
 
     private void announce(long atMs, List<Integer> live, UpdateMetadataPartitionState... states) {
         cluster.announce(live, List.of(states));

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,6 +32,16 @@ class ReasonsTest {
         assertThat(Reasons.of(
                         Optional.of(state(leaderBefore, isrBefore)), Optional.of(state(leader, isr)), LIVE::contains))
                 .isEqualTo(reason);
+    }
+
+    @Test
+    void theStartAndTheEndOfAReassignmentNameTheirBrokers() {
+        Optional<PartitionMetadata> three = Optional.of(state(1, "1 2"));
+        Optional<PartitionMetadata> two =
+                Optional.of(new PartitionMetadata(0, 1, 1, 1, List.of(1, 2), List.of(1, 2), List.of()));
+
+        assertThat(Reasons.of(two, three, LIVE::contains)).isEqualTo("broker 3 is added by a reassignment");
+        assertThat(Reasons.of(three, two, LIVE::contains)).isEqualTo("broker 3 is removed by a reassignment");
     }
 
     private static PartitionMetadata state(int leader, String isr) {

@@ -288,7 +288,7 @@ final class PeerConnections {
                     peer.epoch(),
                     PeerWatch.Sign.CLOSED_CONNECTIONS,
                     "its connections closed, and " + endpoint.host() + ":" + endpoint.port() + " refused "
-                            + evidence.refusals() + " new ones"));
+                            + evidence.refusals() + " attempts to connect"));
         }
     }
 

@@ -102,7 +102,9 @@ public final class DrillReport {
         if (!drill.unharmed()) {
             return List.of(tag("b", conclusion));
         }
-        Html wait = tag("b", Numbers.duration(TimeUnit.NANOSECONDS.toMillis(drill.longestGapNanos())));
+        Html wait = tag(
+                drill.asExpected() ? "strong" : "b",
+                Numbers.duration(TimeUnit.NANOSECONDS.toMillis(drill.longestGapNanos())));
         return drill.asExpected()
                 ? List.of("No partition waited longer than ", wait, " for a write. ", tag("span", conclusion))
                 : List.of("A partition waited ", wait, " for a write. ", tag("b", conclusion));

@@ -113,7 +113,7 @@ public final class FailoverReport {
         for (BarChart.Bar wait : waits) {
             int following = waits.size() - parts.size() - 1;
             parts.add(List.of(
-                    tag("b", Numbers.duration(wait.value())),
+                    tag("strong", Numbers.duration(wait.value())),
                     " on " + wait.name(),
                     following == 0 ? "." : following == 1 ? " and " : ", "));
         }

@@ -130,6 +130,7 @@ class ReportPagesTest {
 
         assertThat(text("#verdict"))
                 .isEqualTo("No partition waited longer than 1.2 s for a write. Nothing acknowledged was lost.");
+        assertThat(verdictHasColourOfAlarm()).isFalse();
         assertThat(text("#figures"))
                 .contains(
                         "Longest wait for a write " + json.get("longestGapMs").asLong() + " ms",
@@ -183,7 +184,15 @@ class ReportPagesTest {
         JsonNode json = open("failed");
 
         assertThat(text("#verdict")).isEqualTo("FAILED: " + json.get("lost") + " acknowledged records were lost.");
+        assertThat(verdictHasColourOfAlarm()).isTrue();
         assertThat(text("#expected")).contains("not as expected");
         assertThat(text("#story")).contains("partition 0 119000 ms", "Not drawn: 5 partitions");
+    }
+
+    private static boolean verdictHasColourOfAlarm() {
+        return (Boolean) browser.driver().executeScript("""
+                const probe = document.body.appendChild(Object.assign(document.createElement('i'), { className: 'troubled' }));
+                const colour = element => getComputedStyle(element).color;
+                return [...document.querySelectorAll('#verdict *')].some(part => colour(part) === colour(probe));""");
     }
 }

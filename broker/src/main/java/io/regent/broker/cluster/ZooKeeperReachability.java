@@ -1,0 +1,68 @@
+package io.regent.broker.cluster;
+
+import io.regent.controller.zk.client.ZkHandle;
+import io.regent.controller.zk.client.ZkSession;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+
+/**
+ * Whether this node can use ZooKeeper, for its page and as a gauge. A ZooKeeper that has lost the cluster's data counts as
+ * unreachable. Thread-safe.
+ */
+public final class ZooKeeperReachability implements ZkSession.Listener, AutoCloseable {
+    private static final String GAUGE = "ZooKeeperReachable";
+
+    private final KafkaMetricsGroup group = new KafkaMetricsGroup("kafka.server", "SessionExpireListener");
+    private final ZkSession session;
+    private final Supplier<OptionalLong> stalledSinceMs;
+    private volatile OptionalLong lostMs = OptionalLong.empty();
+
+    /**
+     * @param stalledSinceMs when an overdue read began, if there is one. It reveals a server that hangs well before the client drops
+     *     the connection, which takes two thirds of the session timeout
+     */
+    public ZooKeeperReachability(ZkSession session, Supplier<OptionalLong> stalledSinceMs) {
+        this.session = session;
+        this.stalledSinceMs = stalledSinceMs;
+        group.newGauge(GAUGE, () -> unreachableSinceMs().isEmpty() ? 1 : 0);
+        session.thread().execute(() -> {
+            session.addListener(this);
+            if (!session.isConnected()) {
+                suspended();
+            }
+        });
+    }
+
+    /** In milliseconds since 1970; empty while ZooKeeper is reachable. */
+    public OptionalLong unreachableSinceMs() {
+        OptionalLong lost = lostMs;
+        return lost.isPresent() ? lost : stalledSinceMs.get();
+    }
+
+    @Override
+    public void began(ZkHandle handle) {
+        lostMs = OptionalLong.empty();
+    }
+
+    @Override
+    public void reconnected(ZkHandle handle) {
+        lostMs = OptionalLong.empty();
+    }
+
+    @Override
+    public void suspended() {
+        lostMs = OptionalLong.of(unreachableSinceMs().orElseGet(System::currentTimeMillis));
+    }
+
+    @Override
+    public void expired() {
+        suspended();
+    }
+
+    @Override
+    public void close() {
+        session.removeListener(this);
+        group.removeMetric(GAUGE);
+    }
+}

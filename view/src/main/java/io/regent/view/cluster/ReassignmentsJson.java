@@ -1,0 +1,119 @@
+package io.regent.view.cluster;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.PartitionMetadata;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+
+/** Writes the running reassignments, with rates that it derives from successive readings. Any thread. */
+final class ReassignmentsJson {
+    /** A throttled replica copies in bursts, so a rate is the average of this time. */
+    private static final long RATE_WINDOW_MS = 20_000;
+
+    /** @param bytesPerSecond empty at the first reading */
+    record Move(Reassignment reassignment, OptionalLong bytesPerSecond) {}
+
+    private record Reading(long atMs, Map<TopicPartition, Long> bytesDone) {}
+
+    private final Latest<List<Move>> latest;
+
+    /** The oldest first. Guarded by itself. */
+    private final Deque<Reading> readings = new ArrayDeque<>();
+
+    /** @param clockMs a monotonic clock, with any origin */
+    ReassignmentsJson(Supplier<CompletableFuture<List<Reassignment>>> source, LongSupplier clockMs) {
+        latest =
+                new Latest<>(() -> source.get().thenApply(running -> withRates(running, clockMs.getAsLong())), clockMs);
+    }
+
+    CompletableFuture<Optional<List<Move>>> read() {
+        return latest.read();
+    }
+
+    private List<Move> withRates(List<Reassignment> running, long nowMs) {
+        Map<TopicPartition, Long> bytesDone = new HashMap<>();
+        running.forEach(each -> bytesDone.put(partition(each), each.bytesDone()));
+        synchronized (readings) {
+            readings.removeIf(reading -> nowMs - reading.atMs() > RATE_WINDOW_MS);
+            List<Move> moves = running.stream()
+                    .map(each -> new Move(each, rate(each, nowMs)))
+                    .toList();
+            readings.addLast(new Reading(nowMs, bytesDone));
+            return moves;
+        }
+    }
+
+    private OptionalLong rate(Reassignment now, long nowMs) {
+        for (Reading reading : readings) {
+            Long before = reading.bytesDone().get(partition(now));
+            if (before != null && reading.atMs() < nowMs) {
+                return OptionalLong.of(Math.max(0, now.bytesDone() - before) * 1000 / (nowMs - reading.atMs()));
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    private static TopicPartition partition(Reassignment reassignment) {
+        return new TopicPartition(reassignment.topic(), reassignment.partition());
+    }
+
+    static void write(JsonGenerator json, Optional<List<Move>> known, MetadataSnapshot now) throws IOException {
+        if (known.isEmpty()) {
+            json.writeNullField("reassignments");
+            return;
+        }
+        json.writeArrayFieldStart("reassignments");
+        for (Move move : known.get()) {
+            write(json, move, now);
+        }
+        json.writeEndArray();
+    }
+
+    private static void write(JsonGenerator json, Move move, MetadataSnapshot now) throws IOException {
+        Reassignment each = move.reassignment();
+        Optional<Integer> source =
+                now.partition(partition(each)).map(PartitionMetadata::leader).filter(now::isAlive);
+        Optional<String> obstacle =
+                source.isEmpty() ? Optional.of("the partition has no leader to copy from") : obstacle(each, now);
+        long rate = move.bytesPerSecond().orElse(0);
+        json.writeStartObject();
+        json.writeStringField("topic", each.topic());
+        json.writeNumberField("partition", each.partition());
+        ClusterJson.ids(json, "adding", each.adding());
+        ClusterJson.ids(json, "removing", each.removing());
+        json.writeObjectField("source", source.orElse(null));
+        json.writeNumberField("bytesDone", each.bytesDone());
+        json.writeNumberField("bytesToDo", each.bytesToDo());
+        OperationsJson.number(json, "bytesPerSecond", move.bytesPerSecond());
+        OperationsJson.number(
+                json,
+                "secondsLeft",
+                rate == 0 || obstacle.isPresent()
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(Math.ceilDiv(each.bytesToDo(), rate)));
+        json.writeStringField("obstacle", obstacle.orElse(null));
+        json.writeEndObject();
+    }
+
+    private static Optional<String> obstacle(Reassignment each, MetadataSnapshot now) {
+        return each.adding().stream()
+                .filter(id -> !now.isAlive(id))
+                .map(id -> "broker " + id + " is down")
+                .findFirst()
+                .or(() -> each.unmeasured().stream()
+                        .map(id -> "broker " + id + " has not reported the size of its replica")
+                        .findFirst());
+    }
+}

@@ -74,7 +74,7 @@ public final class TrafficCommand implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "N",
             description =
-                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload: the most seconds that three brokers get for that (default: 90); one broker gets a third.")
+                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload: the most seconds that three brokers get for that (default: 360); one broker gets a third.")
     private Optional<Integer> warmUp = Optional.empty();
 
     @Option(
@@ -170,7 +170,7 @@ public final class TrafficCommand implements Callable<Integer> {
                 () -> kafka(out),
                 secure,
                 SETTINGS,
-                Duration.ofSeconds(warmUp.orElse(90)),
+                Duration.ofSeconds(warmUp.orElse(360)),
                 Duration.ofSeconds(seconds.orElse(chosen.size() == 1 ? 10 : 3)));
         new WorkloadComparison(plan, out).run(files, invocation);
     }

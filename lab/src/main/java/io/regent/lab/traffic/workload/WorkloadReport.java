@@ -26,6 +26,9 @@ final class WorkloadReport {
     private static final double LATENCY_GOAL = 2;
     private static final double IDLE_GOAL_MS = 1_000;
 
+    /** Above this share of Kafka's processor time, a figure says more about its compilers than about its code. */
+    private static final double MAX_COMPILER_PERCENT = 10;
+
     private final List<String> systems;
     private final Optional<String> kafka;
     private final Map<Workload, Map<String, Map<Figure, Double>>> results = new EnumMap<>(Workload.class);
@@ -152,9 +155,15 @@ final class WorkloadReport {
         }
         return goal(workload, figure)
                 .map(goal -> ratio(workload, figure)
-                        .map(ratio -> verdict(goal.toString(), ratio >= goal))
+                        .map(ratio -> ratio >= goal && figure != Figure.YOUNG_CPU && isKafkaCompiling(workload)
+                                ? Cell.text(goal + ", Kafka not warm")
+                                : verdict(goal.toString(), ratio >= goal))
                         .orElse(Cell.text(goal.toString())))
                 .orElse(Cell.text(""));
+    }
+
+    private boolean isKafkaCompiling(Workload workload) {
+        return kafka.flatMap(name -> value(workload, name, Figure.COMPILERS)).orElse(0.0) > MAX_COMPILER_PERCENT;
     }
 
     private static Cell verdict(String goal, boolean met) {

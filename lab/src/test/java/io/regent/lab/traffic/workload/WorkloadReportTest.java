@@ -59,4 +59,18 @@ class WorkloadReportTest {
                         "processor time of the busiest broker, ms a minute|1,200|3,600|-|3.00|under 1,000, missed",
                         "resident memory of the largest broker, MB|250|500|-|2.00|2.0, met");
     }
+
+    @Test
+    void noGoalIsMetWhileKafkasCompilersStillRun() {
+        report.add(Workload.SMALL_3, "Regent", Map.of(Figure.CPU, 50.0, Figure.YOUNG_CPU, 400.0));
+        report.add(
+                Workload.SMALL_3,
+                "Kafka",
+                Map.of(Figure.CPU, 900.0, Figure.YOUNG_CPU, 4_000.0, Figure.COMPILERS, 40.0));
+
+        assertThat(ReportText.cells(whole()))
+                .contains(
+                        "brokers' processor time for a request, µs|50|900|-|18.00|3.0, Kafka not warm",
+                        "after the start: processor time, µs|400|4,000|-|10.00|2.0, met");
+    }
 }

@@ -108,8 +108,10 @@ record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregis
             return Optional.of(Plan.refused(ErrorCode.INVALID_TOPIC, fault.get()));
         }
         if (now.isBeingDeleted(name)) {
-            return Optional.of(
-                    Plan.refused(ErrorCode.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' is marked for deletion."));
+            ErrorCode error = TopicDeletions.waitsForOfflineReplica(now, name)
+                    ? ErrorCode.TOPIC_ALREADY_EXISTS
+                    : ErrorCode.TOPIC_DELETION_PENDING;
+            return Optional.of(Plan.refused(error, "Topic '" + name + "' is marked for deletion."));
         }
         if (now.topic(name).isPresent()) {
             return Optional.of(Plan.refused(ErrorCode.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists."));

@@ -9,6 +9,7 @@ import io.regent.controller.event.Event;
 import io.regent.controller.event.Outcome;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicDeletion;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.DeleteTopicsZnode;
@@ -172,6 +173,16 @@ record TopicDeletions(ControllerSettings settings, Term term) {
                 .forEach((name, progress) -> now.topic(name)
                         .filter(topic -> isConfirmedByAll(builder, topic, progress))
                         .ifPresent(topic -> end(builder, topic, progress)));
+    }
+
+    /** Whether the deletion of this topic, which must have begun, cannot end before a broker or a log directory returns. */
+    static boolean waitsForOfflineReplica(ClusterImage now, String name) {
+        TopicDeletion progress = now.deletions().get(name);
+        return now.topic(name).stream()
+                .anyMatch(topic -> IntStream.range(0, topic.partitionCount())
+                        .anyMatch(number -> topic.assignment(number).replicas().stream()
+                                .anyMatch(broker -> !progress.isConfirmed(broker, number)
+                                        && !now.isReplicaOnline(broker, new PartitionId(name, number)))));
     }
 
     private static boolean isConfirmedByAll(DecisionBuilder builder, TopicImage topic, TopicDeletion progress) {

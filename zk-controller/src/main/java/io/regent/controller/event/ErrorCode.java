@@ -8,6 +8,8 @@ public enum ErrorCode {
     BROKER_NOT_AVAILABLE(8),
     INVALID_TOPIC(17),
     TOPIC_ALREADY_EXISTS(36),
+    /** The name is taken by a topic whose deletion will end by itself. Clients see TOPIC_ALREADY_EXISTS. */
+    TOPIC_DELETION_PENDING(36),
     INVALID_PARTITIONS(37),
     INVALID_REPLICATION_FACTOR(38),
     INVALID_REPLICA_ASSIGNMENT(39),

@@ -118,7 +118,7 @@ public final class AutoTopicCreation {
 
     private static Errors errorOf(ControllerResponse.CreatedTopic created) {
         ErrorCode fault = created.outcome().error();
-        if (fault != ErrorCode.NONE && fault != ErrorCode.TOPIC_ALREADY_EXISTS) {
+        if (fault != ErrorCode.NONE && ControllerTypes.error(fault) != Errors.TOPIC_ALREADY_EXISTS) {
             LOG.warn(
                     "Could not create topic {}: {}",
                     created.name(),

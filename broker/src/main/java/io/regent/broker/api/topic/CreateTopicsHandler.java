@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -37,7 +38,7 @@ import org.apache.kafka.common.requests.CreateTopicsResponse;
 
 /**
  * Serves CreateTopics on the active controller. It responds once this broker knows a leader for every new partition, or
- * at the request's timeout.
+ * at the request's timeout. Within that time it also waits for the deletion of a topic of the same name.
  *
  * <p>Any request thread may call it. REQUEST_TIMED_OUT means that the topic exists, but not all its leaders are known.
  */
@@ -53,12 +54,15 @@ public record CreateTopicsHandler(
         body.data().topics().forEach(topic -> topics.add(newTopic(topic)));
         ControllerRequests.CreateTopics creation =
                 new ControllerRequests.CreateTopics(topics, body.data().validateOnly());
+        long deadlineNs =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(body.data().timeoutMs());
         Responses.sendWhenDone(
-                controller
-                        .request(creation, ControllerResponse.TopicsCreated.class)
+                new CreationAfterDeletion(controller, deadlineNs)
+                        .create(creation)
                         .thenCompose(reply -> {
-                            long timeoutMs =
-                                    creation.validateOnly() ? 0 : body.data().timeoutMs();
+                            long timeoutMs = creation.validateOnly()
+                                    ? 0
+                                    : Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime()));
                             return metadata.awaitLeaders(created(reply), timeoutMs)
                                     .thenApply(late ->
                                             response(reply, creation.validateOnly() ? Set.of() : topicsOf(late)));

@@ -20,10 +20,37 @@
 
   <properties>
     <package>${project.build.directory}/regent-${project.version}.tar.gz</package>
+    <share>${project.build.directory}/share</share>
   </properties>
 
   <build>
     <plugins>
+      <!-- The completion scripts, from the commands of this build. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>write-completions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <mkdir dir="${share}/bash-completion/completions"/>
+                <mkdir dir="${share}/zsh/site-functions"/>
+                <java classname="io.regent.cli.Main" classpathref="maven.runtime.classpath" fork="true" failonerror="true" logError="true" output="${share}/bash-completion/completions/regent">
+                  <arg line="completion bash"/>
+                </java>
+                <java classname="io.regent.cli.Main" classpathref="maven.runtime.classpath" fork="true" failonerror="true" logError="true" output="${share}/zsh/site-functions/_regent">
+                  <arg line="completion zsh"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
@@ -127,6 +154,16 @@
                     <strip>1</strip>
                     <prefix>/usr/share/doc/regent</prefix>
                   </mapper>
+                </data>
+                <data>
+                  <src>${share}/bash-completion/completions/regent</src>
+                  <dst>/usr/share/bash-completion/completions/regent</dst>
+                  <type>file</type>
+                </data>
+                <data>
+                  <src>${share}/zsh/site-functions/_regent</src>
+                  <dst>/usr/share/zsh/vendor-completions/_regent</dst>
+                  <type>file</type>
                 </data>
                 <data>
                   <src>${project.basedir}/../LICENSE</src>

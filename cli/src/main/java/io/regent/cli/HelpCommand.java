@@ -1,6 +1,7 @@
 package io.regent.cli;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Mistakes;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -23,7 +24,7 @@ final class HelpCommand implements Runnable {
         for (String name : names) {
             CommandLine subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {
-                throw new CommandFailure("unknown command: " + String.join(" ", names));
+                throw new CommandFailure(Mistakes.unknownCommand(command.getCommandSpec(), name));
             }
             command = subcommand;
         }

@@ -3,18 +3,24 @@ package io.regent.cli;
 import io.regent.broker.StartupException;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
+import io.regent.cli.common.Mistakes;
+import io.regent.cli.common.Terminal;
 import java.io.File;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
 
 /**
  * Entry point of the {@code regent} process: parses the command line, runs the command, and exits with 0 or 1.
@@ -80,6 +86,7 @@ public final class Main {
         regent.setCaseInsensitiveEnumValuesAllowed(true);
         regent.setColorScheme(CommandLine.Help.defaultColorScheme(Home.onTerminal() ? Ansi.ON : Ansi.OFF));
         regent.setParameterExceptionHandler((e, words) -> misused(e));
+        regent.setExecutionStrategy(Main::execute);
         regent.setExecutionExceptionHandler(
                 (e, command, parsed) -> failed(command.getCommandSpec().qualifiedName(), e, command.getErr()));
         return regent;
@@ -98,16 +105,28 @@ public final class Main {
         command.getSubcommands().values().forEach(Main::addHelp);
     }
 
+    /** With --help, picocli passes over words that it does not know. */
+    private static int execute(ParseResult parsed) {
+        for (CommandLine command : parsed.asCommandLineList()) {
+            Mistakes.unknownWord(command)
+                    .ifPresent(mistake ->
+                            command.getErr().println(command.getCommandSpec().qualifiedName() + ": " + mistake));
+        }
+        return new RunLast().execute(parsed);
+    }
+
     private static int misused(ParameterException e) {
-        CommandLine command = e.getCommandLine();
+        CommandLine command = Mistakes.culprit(e);
         String name = command.getCommandSpec().qualifiedName();
-        command.getErr().println(name + ": " + oneLine(e.getMessage()) + " (see " + name + " --help)");
+        command.getErr().println(name + ": " + Mistakes.describe(e) + " (see " + name + " --help)");
         return FAILURE;
     }
 
     private static int failed(String command, Exception e, PrintWriter err) {
         if (isForTheUser(e)) {
-            err.println(command + ": " + oneLine(e.getMessage()));
+            lines(command + ": " + Objects.requireNonNullElse(e.getMessage(), "no reason given"))
+                    .map(Terminal::printable)
+                    .forEach(err::println);
         } else {
             err.println(command + ": internal error: " + e);
             e.printStackTrace(err);
@@ -119,7 +138,9 @@ public final class Main {
         return e instanceof CommandFailure || e instanceof ConfigException || e instanceof StartupException;
     }
 
-    private static String oneLine(String message) {
-        return message == null ? "no reason given" : message.strip().replaceAll("\\s*\\R\\s*", "; ");
+    /** A list under a heading keeps a line for each entry. Any other message becomes one line. */
+    private static Stream<String> lines(String message) {
+        boolean isList = message.lines().findFirst().orElseThrow().endsWith(":");
+        return isList ? message.lines() : Stream.of(message.strip().replaceAll("\\s*\\R\\s*", "; "));
     }
 }

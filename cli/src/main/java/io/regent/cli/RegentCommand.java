@@ -2,16 +2,18 @@ package io.regent.cli;
 
 import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
+import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
 import io.regent.cli.replicas.ReplicasCommand;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The {@code regent} command: only a parent of the others. */
@@ -19,7 +21,7 @@ import picocli.CommandLine.Spec;
         name = "regent",
         description = "A Kafka-compatible broker cluster with a ZooKeeper-elected controller.",
         versionProvider = RegentCommand.Version.class)
-final class RegentCommand implements Runnable {
+final class RegentCommand implements Callable<Integer> {
     private static final Map<String, Supplier<Object>> SERVERS =
             Map.of("zookeeper", ZooKeeperCommand::new, "broker", BrokerCommand::new);
 
@@ -27,8 +29,11 @@ final class RegentCommand implements Runnable {
     private CommandSpec spec;
 
     @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
+    public Integer call() {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println("regent: a command is missing");
+        spec.commandLine().usage(err);
+        return Main.FAILURE;
     }
 
     /** All commands, in the order of the help. */
@@ -41,7 +46,7 @@ final class RegentCommand implements Runnable {
                 new ReplicasCommand(),
                 new MaintenanceCommand()));
         all.addAll(LabJar.commands());
-        all.addAll(List.of(new PrepareCommand(), new HelpCommand()));
+        all.addAll(List.of(new PrepareCommand(), new CompletionCommand(), new HelpCommand()));
         return all;
     }
 

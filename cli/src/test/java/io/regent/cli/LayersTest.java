@@ -14,6 +14,7 @@ class LayersTest {
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
         new PackageOrder(
                         "io.regent.cli.common",
+                        "io.regent.cli.completion",
                         "io.regent.cli.node",
                         "io.regent.cli.cluster",
                         "io.regent.cli.check",

@@ -55,6 +55,8 @@ class PromisedCommandLineTest {
         }
         for (PositionalParamSpec parameter : spec.positionalParameters()) {
             describe(name + " [" + parameter.index() + "]", parameter, lines);
+            // A parameter that takes several values takes one too.
+            describe(name + " [" + parameter.index().min() + "]", parameter, lines);
         }
         command.getSubcommands().values().forEach(subcommand -> describe(subcommand, lines));
     }

@@ -1,8 +1,8 @@
 package io.regent.cli.cluster;
 
+import io.regent.cli.common.Mistakes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The {@code regent cluster} command: a local cluster that runs until {@code regent cluster down}. */
@@ -10,13 +10,21 @@ import picocli.CommandLine.Spec;
         name = "cluster",
         description =
                 "Start a local cluster, and kill and restart its nodes: ZooKeeper and brokers, each in its own process.",
-        subcommands = {UpCommand.class, StatusCommand.class, KillCommand.class, StartCommand.class, DownCommand.class})
+        subcommands = {
+            UpCommand.class,
+            StatusCommand.class,
+            KillCommand.class,
+            StartCommand.class,
+            RestartCommand.class,
+            LogsCommand.class,
+            DownCommand.class
+        })
 public final class ClusterCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a subcommand is missing: up, status, kill, start or down");
+        throw Mistakes.missingSubcommand(spec);
     }
 }

@@ -5,6 +5,7 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
 import io.regent.cli.node.RegentLauncher;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +42,22 @@ final class ClusterOptions {
         return cluster()
                 .orElseThrow(() -> new CommandFailure(
                         "there is no cluster in " + files().directory() + " (regent cluster up creates one)"));
+    }
+
+    /** Locks a cluster that exists. Leaves no directory behind if there is none. */
+    ClusterLock lockCluster() {
+        return ClusterLock.take(requireCluster().files());
+    }
+
+    /** Fails at once where a broker would wait for ZooKeeper in vain. */
+    void requireZooKeeperFor(List<NodeName> nodes, LocalCluster cluster) {
+        boolean isOwn = cluster.zooKeeperConnect().startsWith(cluster.state().zooKeeperConnect());
+        if (isOwn
+                && !nodes.contains(NodeName.ZOOKEEPER)
+                && !cluster.stateOf(NodeName.ZOOKEEPER).alive()) {
+            throw new CommandFailure("a broker needs ZooKeeper, which is not running; start it with: "
+                    + asTyped("start") + " zookeeper");
+        }
     }
 
     LocalCluster of(ClusterFiles files, ClusterState state) {

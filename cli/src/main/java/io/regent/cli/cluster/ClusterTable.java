@@ -1,21 +1,16 @@
 package io.regent.cli.cluster;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.TextTable;
-import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.ProcessState;
-import io.regent.cli.node.ZooKeeperView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Formats a local cluster as a table for the user, and suggests the next commands.
+ * Tells the user where to watch a local cluster, and suggests the next commands.
  *
  * <p>One thread. Does not change the cluster.
  */
 final class ClusterTable {
-    private static final int ZOOKEEPER_TIMEOUT_MS = 3_000;
 
     private final LocalCluster cluster;
 
@@ -23,62 +18,10 @@ final class ClusterTable {
         this.cluster = cluster;
     }
 
-    /** One line for each node. */
-    List<String> nodes() {
-        ActiveController controller = ActiveController.NONE;
-        List<Integer> registered = List.of();
-        String error = null;
-        if (cluster.stateOf(NodeName.ZOOKEEPER) == ProcessState.RUNNING) {
-            try (ZooKeeperView view = cluster.viewZooKeeper(ZOOKEEPER_TIMEOUT_MS)) {
-                controller = view.controller();
-                registered = view.brokers();
-            } catch (CommandFailure e) {
-                error = e.getMessage();
-            }
-        }
-        List<String> lines = new ArrayList<>(table(controller, registered).lines());
-        if (error != null) {
-            lines.add(error);
-        }
-        return lines;
-    }
-
-    private TextTable table(ActiveController controller, List<Integer> registered) {
-        TextTable table = new TextTable("ID", "ADDRESS", "STATE", "ROLE", "PID", "LOG");
-        for (NodeName node : cluster.nodes()) {
-            ProcessState condition = cluster.stateOf(node);
-            table.row(
-                    node.isBroker() ? Integer.toString(node.brokerId()) : node.toString(),
-                    "127.0.0.1:" + cluster.portOf(node),
-                    state(node, condition, registered),
-                    role(node, controller),
-                    condition.alive() ? Long.toString(cluster.pidOf(node)) : "-",
-                    cluster.files().log(node).toString());
-        }
-        return table;
-    }
-
-    private static String state(NodeName node, ProcessState condition, List<Integer> registered) {
-        boolean isRegistered = node.isBroker() && registered.contains(node.brokerId());
-        return switch (condition) {
-            case PAUSED -> isRegistered ? "paused" : "paused, unregistered";
-            case GONE -> isRegistered ? "dead, registered" : "dead";
-            case RUNNING -> node.isBroker() && !isRegistered ? "unregistered" : "running";
-        };
-    }
-
-    private static String role(NodeName node, ActiveController controller) {
-        if (!node.isBroker()) {
-            return "ZooKeeper";
-        }
-        return controller.exists() && node.brokerId() == controller.brokerId()
-                ? "controller, epoch " + controller.epochText()
-                : "broker";
-    }
-
-    /** Where to watch the cluster live; empty when no broker serves a page. */
+    /** Where to watch the cluster live; empty when no running broker serves a page. */
     List<String> pages() {
         List<String> addresses = cluster.brokers().stream()
+                .filter(broker -> cluster.stateOf(broker) == ProcessState.RUNNING)
                 .flatMap(broker -> cluster.files().page(broker).stream())
                 .toList();
         return addresses.isEmpty()

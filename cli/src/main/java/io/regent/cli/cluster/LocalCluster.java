@@ -268,7 +268,8 @@ public final class LocalCluster {
         stop(state.zooKeepers());
     }
 
-    private void stop(List<NodeName> nodes) {
+    /** Stops these nodes together, paused ones too. Those that do not end in time are killed. */
+    void stop(List<NodeName> nodes) {
         send(nodes, Signal.TERM);
         // A paused process handles SIGTERM only after SIGCONT.
         send(nodes.stream().filter(node -> stateOf(node) == ProcessState.PAUSED).toList(), Signal.CONT);

@@ -53,6 +53,11 @@ public record NodeName(int brokerId) {
         return -brokerId;
     }
 
+    /** The name as a {@link Target}. */
+    String asTarget() {
+        return isBroker() ? Integer.toString(brokerId) : toString();
+    }
+
     /** The name for messages. */
     public String displayName() {
         return isBroker() ? "broker " + brokerId : equals(ZOOKEEPER) ? "ZooKeeper" : "ZooKeeper " + zooKeeperNumber();

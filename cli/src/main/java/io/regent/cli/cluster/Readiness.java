@@ -2,6 +2,7 @@ package io.regent.cli.cluster;
 
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.ZooKeeperProbe;
 import io.regent.controller.zk.client.ZkSecurity;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 
 /**
  * Waits until the nodes of a local cluster serve.
@@ -20,6 +22,9 @@ import org.apache.kafka.common.requests.MetadataResponse;
 public final class Readiness {
     private static final int PROBE_TIMEOUT_MS = 2_000;
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Longer, as each probe reads the metadata of all partitions. */
+    private static final long SYNC_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final LocalCluster cluster;
     private final long timeoutMs;
@@ -73,11 +78,44 @@ public final class Readiness {
         }
     }
 
+    /** Waits until the broker's own metadata has it in the ISR of each of its partitions that can have a leader. */
+    void awaitInSync(NodeName broker) {
+        await(broker, SYNC_INTERVAL_NANOS, () -> isInSync(broker));
+    }
+
+    private boolean isInSync(NodeName broker) {
+        try (BrokerProbe probe =
+                BrokerProbe.connect(cluster.hostOf(broker), cluster.portOf(broker), settings, PROBE_TIMEOUT_MS)) {
+            List<PartitionMetadata> behind = probe.allMetadata().topicMetadata().stream()
+                    .flatMap(topic -> topic.partitionMetadata().stream())
+                    .filter(partition -> isAwaited(broker.brokerId(), partition))
+                    .toList();
+            lastError = behind.isEmpty()
+                    ? ""
+                    : ": it is not in sync for " + Units.count(behind.size(), "partition") + ", such as "
+                            + behind.getFirst().topicPartition;
+            return behind.isEmpty();
+        } catch (IOException e) {
+            lastError = ": " + e.getMessage();
+            return false;
+        }
+    }
+
+    /** Without a leader, a replica in the ISR is about to be elected, and any other has nothing to catch up with. */
+    static boolean isAwaited(int broker, PartitionMetadata partition) {
+        boolean isInIsr = partition.inSyncReplicaIds.contains(broker);
+        return partition.replicaIds.contains(broker) && (partition.leaderId.isPresent() ? !isInIsr : isInIsr);
+    }
+
     private interface Check {
         boolean holds();
     }
 
     private void await(NodeName node, Check check) {
+        await(node, PROBE_INTERVAL_NANOS, check);
+    }
+
+    private void await(NodeName node, long intervalNanos, Check check) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         while (!check.holds()) {
             cluster.requireAlive(node);
@@ -88,7 +126,7 @@ public final class Readiness {
             if (Thread.currentThread().isInterrupted()) {
                 throw new CommandFailure("interrupted while waiting for " + node.displayName());
             }
-            LockSupport.parkNanos(PROBE_INTERVAL_NANOS);
+            LockSupport.parkNanos(intervalNanos);
         }
     }
 }

@@ -1,8 +1,9 @@
 package io.regent.cli.cluster;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ProcessState;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -10,53 +11,71 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code regent cluster start}: starts one node with its existing data. */
-@Command(name = "start", description = "Start a stopped node, and wait until it is ready.")
+/** {@code regent cluster start}: starts nodes with their existing data. */
+@Command(name = "start", description = "Start stopped nodes, and wait until they are ready.")
 final class StartCommand implements Runnable {
     @Mixin
     private ClusterOptions options;
 
-    @Parameters(paramLabel = "ID", description = "A broker id, or zookeeper.")
-    private String target;
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "ID",
+            completionCandidates = Words.class,
+            description = "A broker id, zookeeper, or all.")
+    private List<String> targets;
 
     @Spec
     private CommandSpec spec;
 
-    @Override
-    public void run() {
-        Target wanted = Target.parse(List.of(target));
-        try (ClusterLock lock = ClusterLock.take(options.files())) {
-            LocalCluster cluster = options.requireCluster();
-            NodeName node = switch (wanted) {
-                case Target.ZooKeeper z -> NodeName.ZOOKEEPER;
-                case Target.Broker broker -> KillCommand.requireMember(cluster, broker.id());
-                default -> throw new CommandFailure("start takes a broker id or zookeeper, not: " + target);
-            };
-            start(cluster, node, spec.commandLine().getOut());
+    static final class Words implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("zookeeper", "all").iterator();
         }
     }
 
-    private void start(LocalCluster cluster, NodeName node, PrintWriter out) {
-        ProcessState condition = cluster.stateOf(node);
-        if (condition == ProcessState.PAUSED) {
-            throw new CommandFailure(node.displayName() + " is paused; resume it with: " + options.asTyped("kill") + " "
-                    + target + " --signal CONT");
+    @Override
+    public void run() {
+        List<Target> wanted = Target.parse(targets);
+        if (wanted.stream()
+                .anyMatch(target -> target instanceof Target.Controller || target instanceof Target.LeaderOf)) {
+            throw new CommandFailure("start takes broker ids, zookeeper or all, not: " + String.join(" ", targets));
         }
-        if (condition == ProcessState.RUNNING) {
-            out.println(node.displayName() + " is already running (pid " + cluster.pidOf(node) + ")");
-            return;
+        PrintWriter out = spec.commandLine().getOut();
+        try (ClusterLock lock = options.lockCluster()) {
+            LocalCluster cluster = options.requireCluster();
+            List<NodeName> dead = new ArrayList<>();
+            for (NodeName node : Target.resolve(wanted, cluster)) {
+                switch (cluster.stateOf(node)) {
+                    case PAUSED ->
+                        throw new CommandFailure(node.displayName() + " is paused; resume it with: "
+                                + options.asTyped("kill") + " " + node.asTarget() + " --signal CONT");
+                    case RUNNING ->
+                        out.println(node.displayName() + " is already running (pid " + cluster.pidOf(node) + ")");
+                    case GONE -> dead.add(node);
+                }
+            }
+            if (!dead.isEmpty()) {
+                options.requireZooKeeperFor(dead, cluster);
+                start(cluster, dead, out);
+            }
         }
-        cluster.requireFreePorts(List.of(node));
-        long started = System.nanoTime();
-        cluster.start(node);
+    }
+
+    /** Starts ZooKeeper, if it is among these dead nodes, and then the brokers together. Returns when all serve. */
+    static void start(LocalCluster cluster, List<NodeName> nodes, PrintWriter out) {
+        cluster.requireFreePorts(nodes);
+        long startedNanos = System.nanoTime();
         Readiness readiness = new Readiness(cluster, ClusterOptions.START_TIMEOUT_MS);
-        if (node.isBroker()) {
-            readiness.awaitBrokers(List.of(node));
-        } else {
+        List<NodeName> brokers = nodes.stream().filter(NodeName::isBroker).toList();
+        if (brokers.size() < nodes.size()) {
+            nodes.stream().filter(node -> !node.isBroker()).forEach(cluster::start);
             readiness.awaitZooKeeper();
         }
-        out.printf(
-                "Started %s (pid %d); it serves after %.1f s.%n",
-                node.displayName(), cluster.pidOf(node), (System.nanoTime() - started) / 1e9);
+        brokers.forEach(cluster::start);
+        readiness.awaitBrokers(brokers);
+        double seconds = (System.nanoTime() - startedNanos) / 1e9;
+        nodes.forEach(node -> out.printf(
+                "Started %s (pid %d); it serves after %.1f s.%n", node.displayName(), cluster.pidOf(node), seconds));
     }
 }

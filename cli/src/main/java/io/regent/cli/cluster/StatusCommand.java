@@ -1,10 +1,12 @@
 package io.regent.cli.cluster;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.JsonText;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code regent cluster status}: prints the table of nodes; exits with 1 when no node runs. */
@@ -13,6 +15,9 @@ final class StatusCommand implements Runnable {
     @Mixin
     private ClusterOptions options;
 
+    @Option(names = "--json", description = "Print one JSON document instead of text.")
+    private boolean json;
+
     @Spec
     private CommandSpec spec;
 
@@ -20,8 +25,15 @@ final class StatusCommand implements Runnable {
     public void run() {
         LocalCluster cluster = options.requireCluster();
         PrintWriter out = spec.commandLine().getOut();
-        new ClusterTable(cluster).nodes().forEach(out::println);
-        if (cluster.nodes().stream().noneMatch(node -> cluster.stateOf(node).alive())) {
+        ClusterStatus status = ClusterStatus.read(cluster);
+        if (json) {
+            out.println(JsonText.of(status.document()));
+        } else {
+            status.lines().forEach(out::println);
+            new ClusterTable(cluster)
+                    .pages().stream().filter(line -> !line.isEmpty()).forEach(out::println);
+        }
+        if (!status.hasLiveNode()) {
             throw new CommandFailure("no node is running; start the cluster with: " + options.asTyped("up"));
         }
     }

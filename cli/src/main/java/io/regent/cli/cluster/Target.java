@@ -1,10 +1,25 @@
 package io.regent.cli.cluster;
 
+import com.google.common.base.Splitter;
+import com.google.common.primitives.Ints;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Nearest;
+import io.regent.cli.node.ActiveController;
+import io.regent.cli.node.ZooKeeperView;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToIntFunction;
 
-/** The node that a command applies to, as named by the user. */
-public sealed interface Target {
+/** The nodes that a command applies to, as named by the user. */
+sealed interface Target {
+    /** For the help of a parameter. */
+    String HELP = "A broker id, controller, leader-of TOPIC-PARTITION, zookeeper, or all.";
+
+    int ZOOKEEPER_TIMEOUT_MS = 5_000;
+
     /** The broker of this id. */
     record Broker(int id) implements Target {}
 
@@ -17,49 +32,114 @@ public sealed interface Target {
     /** The leader of this partition. */
     record LeaderOf(String topic, int partition) implements Target {}
 
+    /** Every node. */
+    record All() implements Target {}
+
+    /** The words for targets, for completion. */
+    final class Words implements Iterable<String> {
+        private static final List<String> ALL = List.of("controller", "leader-of", "zookeeper", "all");
+
+        @Override
+        public Iterator<String> iterator() {
+            return ALL.iterator();
+        }
+    }
+
     /**
-     * Reads {@code ID}, {@code controller}, {@code zookeeper} or {@code leader-of TOPIC-PARTITION}.
+     * Reads targets that are separated by blanks or commas. No words mean all nodes.
      *
      * @throws CommandFailure naming the error
      */
-    static Target parse(List<String> words) {
-        String first = words.get(0);
-        if (first.equals("leader-of")) {
-            if (words.size() != 2) {
-                throw new CommandFailure("leader-of needs a partition, as in: leader-of orders-0");
-            }
-            return leaderOf(words.get(1));
+    static List<Target> parse(List<String> arguments) {
+        List<Target> targets = new ArrayList<>();
+        Iterator<String> words =
+                arguments.stream().flatMap(Splitter.on(',')::splitToStream).iterator();
+        while (words.hasNext()) {
+            String word = words.next();
+            targets.add(
+                    switch (word) {
+                        case "controller" -> new Controller();
+                        case "zookeeper" -> new ZooKeeper();
+                        case "all" -> new All();
+                        case "leader-of" -> leaderOf(words);
+                        default -> new Broker(number(word).orElseThrow(() -> unknown(word)));
+                    });
         }
-        if (words.size() > 1) {
-            throw new CommandFailure("expected one target, not: " + String.join(" ", words));
+        return targets.isEmpty() ? List.of(new All()) : targets;
+    }
+
+    private static CommandFailure unknown(String word) {
+        String id = word.replaceFirst("^broker-?(?=\\d+$)", "");
+        Optional<String> meant = word.equals("zk")
+                ? Optional.of("zookeeper")
+                : number(id).map(String::valueOf).or(() -> Nearest.to(word, Words.ALL));
+        return new CommandFailure(
+                "a target is a broker id, controller, zookeeper, all or leader-of TOPIC-PARTITION, not: " + word
+                        + meant.map(target -> "; did you mean " + target + "?").orElse(""));
+    }
+
+    private static LeaderOf leaderOf(Iterator<String> words) {
+        if (!words.hasNext()) {
+            throw new CommandFailure("leader-of needs a partition, as in: leader-of orders-0");
         }
-        return switch (first) {
-            case "controller" -> new Controller();
-            case "zookeeper" -> new ZooKeeper();
-            default ->
-                new Broker(
-                        number(first, "a target is a broker id, controller, zookeeper or leader-of TOPIC-PARTITION"));
+        String text = words.next();
+        int dash = text.lastIndexOf('-');
+        return number(text.substring(dash + 1))
+                .filter(partition -> dash > 0)
+                .map(partition -> new LeaderOf(text.substring(0, dash), partition))
+                .orElseThrow(() ->
+                        new CommandFailure("a partition is written TOPIC-PARTITION, as in orders-0, not: " + text));
+    }
+
+    private static Optional<Integer> number(String text) {
+        return Optional.ofNullable(Ints.tryParse(text)).filter(number -> number >= 0);
+    }
+
+    /**
+     * The nodes that the targets stand for at this moment, each once.
+     *
+     * @throws CommandFailure if a target stands for no node of the cluster
+     */
+    static List<NodeName> resolve(List<Target> targets, LocalCluster cluster) {
+        return targets.stream()
+                .flatMap(target -> target.in(cluster).stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<NodeName> in(LocalCluster cluster) {
+        return switch (this) {
+            case All all -> cluster.nodes();
+            case ZooKeeper zooKeeper -> List.of(NodeName.ZOOKEEPER);
+            case Broker broker -> member(cluster, broker.id());
+            case Controller controller ->
+                read(
+                        cluster,
+                        view -> view.controller().brokerId(),
+                        "there is no active controller now: /controller does not exist in ZooKeeper");
+            case LeaderOf of ->
+                read(
+                        cluster,
+                        view -> view.leaderOf(of.topic(), of.partition()),
+                        of.topic() + "-" + of.partition() + " has no leader now");
         };
     }
 
-    private static LeaderOf leaderOf(String text) {
-        String expected = "a partition is written TOPIC-PARTITION, as in orders-0";
-        int dash = text.lastIndexOf('-');
-        if (dash < 1) {
-            throw new CommandFailure(expected + ", not: " + text);
+    private static List<NodeName> read(LocalCluster cluster, ToIntFunction<ZooKeeperView> broker, String whenNone) {
+        try (ZooKeeperView view = cluster.viewZooKeeper(ZOOKEEPER_TIMEOUT_MS)) {
+            int id = broker.applyAsInt(view);
+            if (id == ActiveController.NO_BROKER) {
+                throw new CommandFailure(whenNone);
+            }
+            return member(cluster, id);
         }
-        return new LeaderOf(text.substring(0, dash), number(text.substring(dash + 1), expected));
     }
 
-    private static int number(String text, String expected) {
-        try {
-            int number = Integer.parseInt(text);
-            if (number >= 0) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            throw new CommandFailure(expected + ", not: " + text, e);
+    private static List<NodeName> member(LocalCluster cluster, int id) {
+        Set<Integer> ids = cluster.state().brokerPorts().keySet();
+        if (!ids.contains(id)) {
+            throw new CommandFailure("there is no broker " + id + " in this cluster; it has " + ids);
         }
-        throw new CommandFailure(expected + ", not: " + text);
+        return List.of(NodeName.broker(id));
     }
 }

@@ -1,6 +1,8 @@
 package io.regent.cli.cluster;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Nearest;
+import io.regent.cli.common.Terminal;
 import io.regent.cli.node.ClassArchive;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -8,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,7 +28,10 @@ import picocli.CommandLine.Spec;
             "A stopped cluster restarts with its previous brokers, ports and overrides, except for the options given."
         })
 final class UpCommand implements Runnable {
-    private static final ClusterState DEFAULT = ClusterState.planned(2181, 9092, 3);
+    static final int ZOOKEEPER_PORT = 2181;
+    static final int FIRST_PORT = 9092;
+
+    private static final ClusterState DEFAULT = ClusterState.planned(ZOOKEEPER_PORT, FIRST_PORT, 3);
     private static final int MAX_PORT = 65_535;
 
     /** More than one machine can run; guards against a typing error. */
@@ -72,7 +79,7 @@ final class UpCommand implements Runnable {
                     .orElseGet(() -> startStopped(known.map(LocalCluster::state), wanted, out));
             out.println();
             ClusterTable table = new ClusterTable(cluster);
-            table.nodes().forEach(out::println);
+            ClusterStatus.read(cluster).lines().forEach(out::println);
             out.println();
             table.pages().forEach(out::println);
             table.nextSteps(options::asTyped).forEach(out::println);
@@ -152,12 +159,16 @@ final class UpCommand implements Runnable {
         LocalCluster cluster = options.of(files, wanted);
         cluster.requireFreePorts(cluster.nodes());
         if (secure && !files.isSecured()) {
+            SettingsCheck.ofNewCluster(wanted.brokerPorts().size(), overrides, true);
             out.println("Making a certificate and passwords");
             cluster.secure();
+            // From here on there are secrets, which down --purge must find.
+            cluster.writePropertiesWithPages(ClusterOverrides.NONE);
         }
         ClusterOverrides kept =
                 stored.map(state -> ClusterOverrides.read(files, state, wanted)).orElse(ClusterOverrides.NONE);
         ClusterOverrides next = kept.with(overrides, resets);
+        warn(files, wanted, kept, next);
         Optional<SortedMap<Integer, Map<String, String>>> before = stored.map(files::brokerSettings);
         cluster.writePropertiesWithPages(next);
         before.ifPresent(settings -> describe(cluster, next, settings, out));
@@ -172,6 +183,20 @@ final class UpCommand implements Runnable {
             throw failure;
         }
         return cluster;
+    }
+
+    /** @throws ConfigException if a broker would refuse its settings */
+    private void warn(ClusterFiles files, ClusterState wanted, ClusterOverrides kept, ClusterOverrides next) {
+        PrintWriter err = spec.commandLine().getErr();
+        SettingsCheck.of(files, wanted, next).forEach(err::println);
+        Set<String> overridden = new TreeSet<>();
+        wanted.brokerPorts()
+                .keySet()
+                .forEach(id -> overridden.addAll(kept.of(id).keySet()));
+        resets.stream()
+                .filter(key -> !overridden.contains(key))
+                .forEach(key -> err.println(Terminal.printable("Warning: --reset " + key
+                        + " has no effect, as there is no such override" + Nearest.hint(key, overridden))));
     }
 
     private static void describe(

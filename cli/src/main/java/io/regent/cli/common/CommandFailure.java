@@ -1,5 +1,7 @@
 package io.regent.cli.common;
 
+import java.time.Duration;
+
 /**
  * The reason why a command failed, in one line for the user. The command line prints it and exits with 1.
  *
@@ -20,6 +22,14 @@ public final class CommandFailure extends RuntimeException {
     public static void requireWithin(String option, long value, long min, long max) {
         if (value < min || value > max) {
             throw new CommandFailure(option + " must be between " + min + " and " + max + ", not " + value);
+        }
+    }
+
+    /** @throws CommandFailure naming the option, unless its duration is in this range */
+    public static void requireWithin(String option, Duration value, Duration min, Duration max) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw new CommandFailure(option + " must be between " + Units.duration(min) + " and " + Units.duration(max)
+                    + ", not " + Units.duration(value));
         }
     }
 }

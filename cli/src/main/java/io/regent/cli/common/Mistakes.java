@@ -47,6 +47,13 @@ public final class Mistakes {
                 .map(word -> Terminal.printable(new UnknownWord(command.getCommandSpec(), word).sentence()));
     }
 
+    /** The sentence for a word that names no subcommand of this command. */
+    public static String unknownCommand(CommandSpec command, String word) {
+        return command.subcommands().isEmpty()
+                ? command.qualifiedName() + " has no subcommands, so omit " + shown(word)
+                : new UnknownWord(command, word).sentence();
+    }
+
     /** For a command that only groups others. */
     public static ParameterException missingSubcommand(CommandSpec command) {
         return new ParameterException(

@@ -14,8 +14,15 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Sizes, rates and durations as people type and read them. MB is 10^6 bytes, MiB 2^20. Stateless. */
 public final class Units {
+    /** For the help of an option with a {@link SecondsConverter}. */
+    public static final String SECONDS_HELP = " Takes a unit, as in 500ms or 2m; a bare number is seconds.";
+
+    /** For the help of an option with a {@link MillisecondsConverter}. */
+    public static final String MILLISECONDS_HELP = " Takes a unit, as in 500ms or 2s; a bare number is milliseconds.";
+
     private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?) *(?:([kmgtp])(i?))?b?");
     private static final Pattern DURATION_PART = Pattern.compile(" *(\\d+(?:\\.\\d+)?) *(ms|s|min|m|h|d)");
+    private static final Pattern BARE_NUMBER = Pattern.compile("\\+?(\\d+(?:\\.\\d+)?)");
     private static final String PREFIXES = "kmgtp";
     private static final List<String> SYMBOLS = List.of("kB", "MB", "GB", "TB", "PB", "EB");
     private static final Map<String, Long> MILLISECONDS =
@@ -47,19 +54,48 @@ public final class Units {
         }
     }
 
+    /** For a duration whose number is seconds if it has no unit. */
+    public static final class SecondsConverter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return parseDuration(text, "s");
+        }
+    }
+
+    /** For a duration whose number is milliseconds if it has no unit. */
+    public static final class MillisecondsConverter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return parseDuration(text, "ms");
+        }
+    }
+
+    /** @throws TypeConversionException unless this is a size of at least one byte */
+    public static long parseSize(String text) {
+        return bytesOf(normalized(text), text, "a size, such as 512MB, 1.5GiB or 1000000", "one byte");
+    }
+
     /** @throws TypeConversionException unless this is a size of at least one byte, with or without "/s" */
     public static long parseRate(String text) {
-        Matcher size = SIZE.matcher(normalized(text).replaceFirst(" */ *s$", ""));
+        return bytesOf(
+                normalized(text).replaceFirst(" */ *s$", ""),
+                text,
+                "a rate in bytes per second, such as 50MB, 1.5GiB/s, 500k or 1000000",
+                "one byte per second");
+    }
+
+    private static long bytesOf(String typed, String text, String expected, String least) {
+        Matcher size = SIZE.matcher(typed);
         // Without a unit, 1.000 may mean a thousand.
         if (!size.matches() || (size.group(2) == null && size.group(1).contains("."))) {
-            throw invalid(text, "is not a rate in bytes per second, such as 50MB, 1.5GiB/s, 500k or 1000000");
+            throw invalid(text, "is not " + expected);
         }
         BigDecimal unit = size.group(2) == null
                 ? BigDecimal.ONE
                 : BigDecimal.valueOf(size.group(3).isEmpty() ? 1000 : 1024).pow(PREFIXES.indexOf(size.group(2)) + 1);
         long bytes = whole(new BigDecimal(size.group(1)).multiply(unit), text);
         if (bytes == 0) {
-            throw invalid(text, "is less than one byte per second");
+            throw invalid(text, "is less than " + least);
         }
         return bytes;
     }
@@ -80,6 +116,11 @@ public final class Units {
         } while (part.region(part.end(), typed.length()).regionStart() < typed.length());
         // Callers count deadlines in nanoseconds.
         return Duration.ofNanos(whole(ms.movePointRight(6), text));
+    }
+
+    private static Duration parseDuration(String text, String defaultUnit) {
+        Matcher bare = BARE_NUMBER.matcher(normalized(text));
+        return parseDuration(bare.matches() ? bare.group(1) + defaultUnit : text);
     }
 
     /** Such as "512 B", "1.5 GB" or "50 MB". */

@@ -1,8 +1,8 @@
 package io.regent.cli.maintenance;
 
+import io.regent.cli.common.Mistakes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The {@code regent maintenance} command: only a parent of the others. */
@@ -16,9 +16,6 @@ public final class MaintenanceCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "a subcommand is missing: "
-                        + String.join(", ", spec.subcommands().keySet()));
+        throw Mistakes.missingSubcommand(spec);
     }
 }

@@ -72,6 +72,14 @@ public final class BrokerProbe implements AutoCloseable {
                 ApiKeys.METADATA, METADATA_VERSION, new MetadataRequest.Builder(topics, false).build(METADATA_VERSION));
     }
 
+    /** The broker's metadata of the cluster and of all topics. */
+    public MetadataResponse allMetadata() throws IOException {
+        return (MetadataResponse) send(
+                ApiKeys.METADATA,
+                METADATA_VERSION,
+                MetadataRequest.Builder.allTopics().build(METADATA_VERSION));
+    }
+
     /**
      * The active controller: the leader of the metadata quorum in KRaft mode (KIP-595), otherwise the controller in the broker's
      * metadata, without its epoch.

@@ -25,10 +25,16 @@ public final class NodeLog {
 
     static String reason(List<String> lines) {
         String reason = "";
+        boolean isList = false;
         for (String line : lines) {
             boolean error = line.startsWith("regent") || line.contains("ERROR") || line.contains("FATAL");
             if (error) {
                 reason = line.strip();
+                isList = reason.endsWith("problems:");
+            } else if (isList && line.startsWith("  ")) {
+                reason += (reason.endsWith(":") ? " " : "; ") + line.strip();
+            } else {
+                isList = false;
             }
         }
         if (reason.isEmpty() && !lines.isEmpty()) {

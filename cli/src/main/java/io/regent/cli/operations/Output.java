@@ -1,26 +1,17 @@
 package io.regent.cli.operations;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.base.Ascii;
 import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import io.regent.cli.common.Home;
+import io.regent.cli.common.JsonText;
 import io.regent.cli.common.Terminal;
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.Replicas;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Where a command prints. With {@code --json}, standard output gets only the document, and progress goes to standard error. One thread. */
@@ -75,7 +66,7 @@ public final class Output {
      */
     public void result(List<String> lines, Map<String, ?> document) {
         if (json) {
-            out.println(json(document));
+            out.println(JsonText.of(document));
         } else {
             lines.forEach(this::note);
         }
@@ -112,45 +103,5 @@ public final class Output {
         return partitions.stream()
                 .<Map<String, Object>>map(partition -> about(partition).buildOrThrow())
                 .toList();
-    }
-
-    private static String json(Map<String, ?> document) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator generator = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
-            generator.setHighestNonEscapedChar('~');
-            write(generator, document);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
-    }
-
-    private static void write(JsonGenerator json, Object value) throws IOException {
-        switch (value) {
-            case null -> json.writeNull();
-            case Optional<?> optional -> write(json, optional.orElse(null));
-            case OptionalInt optional -> write(json, optional.isPresent() ? optional.getAsInt() : null);
-            case OptionalLong optional -> write(json, optional.isPresent() ? optional.getAsLong() : null);
-            case Boolean flag -> json.writeBoolean(flag);
-            case Number number -> json.writeNumber(number.toString());
-            case Enum<?> constant -> json.writeString(constant.name().toLowerCase(Locale.ROOT));
-            case Replicas replicas -> write(json, replicas.toList());
-            case Collection<?> elements -> {
-                json.writeStartArray();
-                for (Object element : elements) {
-                    write(json, element);
-                }
-                json.writeEndArray();
-            }
-            case Map<?, ?> fields -> {
-                json.writeStartObject();
-                for (Map.Entry<?, ?> field : fields.entrySet()) {
-                    json.writeFieldName(field.getKey().toString());
-                    write(json, field.getValue());
-                }
-                json.writeEndObject();
-            }
-            default -> json.writeString(value.toString());
-        }
     }
 }

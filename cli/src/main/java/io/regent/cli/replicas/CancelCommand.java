@@ -31,7 +31,7 @@ final class CancelCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "2m",
             converter = Units.DurationConverter.class,
-            description = "How long to wait for the controller (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for the controller, such as 30s (default: ${DEFAULT-VALUE}).")
     private Duration timeout;
 
     @Override

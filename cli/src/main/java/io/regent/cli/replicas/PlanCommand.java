@@ -69,7 +69,8 @@ final class PlanCommand implements Callable<Integer> {
             names = "--rate",
             paramLabel = "RATE",
             converter = Units.RateConverter.class,
-            description = "The bytes per second for each broker with which the time is estimated (default: 50MB).")
+            description =
+                    "The bytes per second for each broker with which the time is estimated, such as 1GB (default: 50MB).")
     private long bytesPerSecond = PlanHead.DEFAULT_BYTES_PER_SECOND;
 
     @Option(names = "--out", paramLabel = "FILE", description = "Write the plan to this file (default: only show it).")

@@ -12,17 +12,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TargetTest {
     @Test
     void aNodeIsNamedByIdByRoleOrByWhatItLeads() {
-        assertThat(Target.parse(List.of("2"))).isEqualTo(new Target.Broker(2));
-        assertThat(Target.parse(List.of("controller"))).isEqualTo(new Target.Controller());
-        assertThat(Target.parse(List.of("zookeeper"))).isEqualTo(new Target.ZooKeeper());
-        assertThat(Target.parse(List.of("leader-of", "my-orders-12"))).isEqualTo(new Target.LeaderOf("my-orders", 12));
+        assertThat(Target.parse(List.of("2"))).containsExactly(new Target.Broker(2));
+        assertThat(Target.parse(List.of("controller"))).containsExactly(new Target.Controller());
+        assertThat(Target.parse(List.of("zookeeper"))).containsExactly(new Target.ZooKeeper());
+        assertThat(Target.parse(List.of("leader-of", "my-orders-12")))
+                .containsExactly(new Target.LeaderOf("my-orders", 12));
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "-1", "broker-1", "leader-of", "leader-of orders", "leader-of -1", "leader-of a-b", "1 2"})
+            strings = {
+                "",
+                "-1",
+                "broker-1",
+                "leader-of",
+                "leader-of orders",
+                "leader-of -1",
+                "leader-of a-b",
+                "1 x",
+                "1,,2"
+            })
     void anythingElseIsRefused(String words) {
         List<String> target = List.of(words.split(" ", -1));
         assertThatThrownBy(() -> Target.parse(target)).isInstanceOf(CommandFailure.class);
+    }
+
+    @Test
+    void severalTargetsAreSeparatedByBlanksOrCommasAndNoneMeansAll() {
+        assertThat(Target.parse(List.of("1,2", "leader-of", "a-0", "zookeeper")))
+                .containsExactly(
+                        new Target.Broker(1),
+                        new Target.Broker(2),
+                        new Target.LeaderOf("a", 0),
+                        new Target.ZooKeeper());
+        assertThat(Target.parse(List.of())).containsExactly(new Target.All());
     }
 }

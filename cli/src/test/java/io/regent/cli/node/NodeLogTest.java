@@ -23,4 +23,11 @@ class NodeLogTest {
     void aMissingLogIsReported() {
         assertThat(NodeLog.reason(Path.of("/nowhere/at/all"))).startsWith("its log cannot be read");
     }
+
+    @Test
+    void aListOfProblemsIsPartOfTheReason() {
+        assertThat(NodeLog.reason(
+                        List.of("regent broker: 2 problems:", "  a=1: wrong", "  b=2: wrong", "INFO end", "  more")))
+                .isEqualTo("regent broker: 2 problems: a=1: wrong; b=2: wrong");
+    }
 }

@@ -3,6 +3,7 @@ package io.regent.lab.bench;
 import static io.regent.cli.common.CommandFailure.requireWithin;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
 import io.regent.cli.node.ClassArchive;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.RegentLauncher;
@@ -17,6 +18,7 @@ import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +51,7 @@ public final class ControllerCommand implements Runnable {
     private static final int MAX_PARTITIONS_PER_TOPIC = 10_000;
     private static final int MAX_BROKERS = 50;
     private static final int MAX_CREATED = 20_000;
-    private static final int MAX_STANDBY_SECONDS = 3_600;
+    private static final Duration MAX_STANDBY = Duration.ofHours(1);
 
     /** The systems that can be measured. */
     enum SystemName {
@@ -90,16 +92,19 @@ public final class ControllerCommand implements Runnable {
 
     @Option(
             names = "--standby",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
+            converter = Units.SecondsConverter.class,
             defaultValue = "15",
-            description = "How long a standby runs before it takes over (default: 15).")
-    private int standbySeconds;
+            description = "How long a standby runs before it takes over (default: 15s)." + Units.SECONDS_HELP)
+    private Duration standby;
 
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
-            description = "Initial and maximum heap of a controller (default: as in its start script; 4G for Kafka with"
-                    + " 300000 partitions or more).")
+            converter = HeapSize.class,
+            description =
+                    "Initial and maximum heap of a controller (default: as in its start script; 4G for Kafka with"
+                            + " 300000 partitions or more). Takes a unit, as in 1500MB or 1.5GiB; 512M and 4G are binary, as for the JVM.")
     private String heap;
 
     @Option(names = "--only", paramLabel = "SYSTEM", description = "Measure only one system: ${COMPLETION-CANDIDATES}.")
@@ -141,7 +146,8 @@ public final class ControllerCommand implements Runnable {
         requireWithin("--rounds", rounds, 1, Catalog.LEADERS);
         requireWithin("--rounds with --keep-up", rounds, 1, keepUp ? 1 : Catalog.LEADERS);
         requireWithin("--created", created, 1, MAX_CREATED);
-        requireWithin("--standby", standbySeconds, 0, MAX_STANDBY_SECONDS);
+        requireWithin("--standby", standby, Duration.ZERO, MAX_STANDBY);
+        Optional.ofNullable(json).ifPresent(ReportFiles::requireWritable);
         run(spec.commandLine().getOut(), new WorkDirectory(directory, keep));
     }
 
@@ -173,7 +179,7 @@ public final class ControllerCommand implements Runnable {
                 brokers,
                 rounds,
                 created,
-                standbySeconds * 1_000L,
+                standby.toMillis(),
                 Optional.ofNullable(heap),
                 work.path(),
                 keep,

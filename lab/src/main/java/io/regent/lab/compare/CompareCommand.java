@@ -61,6 +61,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--drills",
             paramLabel = "DRILL,...",
+            hideParamSyntax = true,
             split = ",",
             description = "Run only these drills: ${COMPLETION-CANDIDATES}.")
     private List<Scenario> drills = List.of(Scenario.values());

@@ -2,6 +2,7 @@ package io.regent.lab.compare;
 
 import static io.regent.cli.common.CommandFailure.requireWithin;
 
+import io.regent.cli.common.Units;
 import io.regent.cli.node.BrokerJvm;
 import io.regent.cli.node.ClassArchive;
 import io.regent.cli.node.RegentLauncher;
@@ -11,6 +12,7 @@ import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +38,7 @@ import picocli.CommandLine.Spec;
         })
 final class CompareStartCommand implements Runnable {
     private static final int MAX_ROUNDS = 1_000;
-    private static final int MAX_IDLE_SECONDS = 3_600;
+    private static final Duration MAX_IDLE = Duration.ofHours(1);
     private static final int MAX_PARTITIONS = 10_000;
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "5", description = "Number of rounds (default: 5).")
@@ -44,10 +46,11 @@ final class CompareStartCommand implements Runnable {
 
     @Option(
             names = "--idle",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
+            converter = Units.SecondsConverter.class,
             defaultValue = "5",
-            description = "How long a broker idles before its memory is read (default: 5).")
-    private int idleSeconds;
+            description = "How long a broker idles before its memory is read (default: 5s)." + Units.SECONDS_HELP)
+    private Duration idle;
 
     @Option(
             names = "--partitions",
@@ -68,7 +71,7 @@ final class CompareStartCommand implements Runnable {
     @Override
     public void run() {
         requireWithin("--rounds", rounds, 1, MAX_ROUNDS);
-        requireWithin("--idle", idleSeconds, 1, MAX_IDLE_SECONDS);
+        requireWithin("--idle", idle, Duration.ofMillis(1), MAX_IDLE);
         requireWithin("--partitions", partitions, 1, MAX_PARTITIONS);
         PrintWriter out = spec.commandLine().getOut();
         KafkaLauncher kafka =
@@ -81,7 +84,7 @@ final class CompareStartCommand implements Runnable {
         out.println(machine());
         ClassArchive.prepare(out::println);
         SequencedMap<String, List<Measurement>> starts = new LinkedHashMap<>();
-        try (StartTrials trials = StartTrials.open(partitions, idleSeconds * 1_000L)) {
+        try (StartTrials trials = StartTrials.open(partitions, idle.toMillis())) {
             for (int round = 1; round <= rounds; round++) {
                 for (ComparedSystem system : systems) {
                     for (Measurement measured : trials.run(system)) {
@@ -93,7 +96,7 @@ final class CompareStartCommand implements Runnable {
             }
         }
         out.println();
-        TextRenderer.lines(StartReport.of(starts, partitions, idleSeconds)).forEach(out::println);
+        TextRenderer.lines(StartReport.of(starts, partitions, idle)).forEach(out::println);
     }
 
     private static String machine() {

@@ -1,5 +1,6 @@
 package io.regent.lab.drill;
 
+import io.regent.cli.cluster.SettingsCheck;
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
@@ -151,6 +152,7 @@ public final class DrillCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         Optional<ClusterShape> shape = ownShape(plan);
+        shape.ifPresent(this::checkOverrides);
         Workload workload = options.workload();
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
@@ -205,6 +207,15 @@ public final class DrillCommand implements Callable<Integer> {
         return Optional.of(options.shape(plan, failingDisks, overrides));
     }
 
+    private void checkOverrides(ClusterShape shape) {
+        if (mode != null || kafkaHome != null) {
+            SettingsCheck.ofTypes(overrides);
+        } else if (!overrides.isEmpty()) {
+            SettingsCheck.ofNewCluster(shape.brokers(), overrides, shape.secure() || shape.divisible())
+                    .forEach(spec.commandLine().getErr()::println);
+        }
+    }
+
     private ClusterUnderTest cluster(Optional<ClusterShape> shape, DrillView view, PrintWriter out) {
         if (given != null) {
             return given;
@@ -219,7 +230,7 @@ public final class DrillCommand implements Callable<Integer> {
         }
         DrilledSystem system = mode == null && kafkaHome == null
                 ? DrilledSystem.regent()
-                : DrilledSystem.kafka(mode == null ? KafkaMode.zookeeper : mode, kafkaHome, out);
+                : DrilledSystem.kafka(mode == null ? KafkaMode.zookeeper : mode, kafkaHome, "--kafka-home", out);
         return system.start(shape.get(), view::println);
     }
 

@@ -3,9 +3,12 @@ package io.regent.lab.drill;
 import static io.regent.cli.common.CommandFailure.requireWithin;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
 import io.regent.lab.drill.fault.Need;
+import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.ClusterShape;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,10 +79,11 @@ final class DrillOptions {
 
     @Option(
             names = "--patience",
-            paramLabel = "SECONDS",
+            paramLabel = "TIME",
+            converter = Units.SecondsConverter.class,
             defaultValue = "120",
-            description = "How long to wait for the cluster to recover (default: 120).")
-    private int recoveryTimeoutSeconds;
+            description = "How long to wait for the cluster to recover (default: 2m)." + Units.SECONDS_HELP)
+    private Duration patience;
 
     @Option(names = "--secure", description = SystemOptions.SECURE)
     private boolean secure;
@@ -95,13 +99,13 @@ final class DrillOptions {
      * @throws CommandFailure naming the wrong option
      */
     DrillPlan plan(Integer kills, Optional<DrillFile> file) {
-        requireWithin("--patience", recoveryTimeoutSeconds, 1, Integer.MAX_VALUE / 1_000);
+        requireWithin("--patience", patience, Duration.ofMillis(1), FaultOptions.MAX_TIME);
         List<Step> steps = file.isEmpty()
                 ? List.of(fault.step(kills, fault))
                 : file.get().faults().stream()
                         .map(words -> PlannedFault.parse(words, fault))
                         .toList();
-        return new DrillPlan(steps, recoveryTimeoutSeconds * 1_000L);
+        return new DrillPlan(steps, patience.toMillis());
     }
 
     /**
@@ -131,6 +135,12 @@ final class DrillOptions {
         requireWithin("--zookeepers", servers, 1, MAX_ZOOKEEPERS);
         checkLoad(size);
         plan.steps().forEach(step -> requireWithin("--victims", step.fault().victims(), 1, size));
+        for (Step step : plan.steps()) {
+            if (step.victim() instanceof Victim.Broker victim && (victim.id() < 1 || victim.id() > size)) {
+                throw new CommandFailure("--victim " + victim.id()
+                        + " is not a broker of the temporary cluster, whose ids are 1 to " + size);
+            }
+        }
         if (needs(plan, Need.ENSEMBLE) && servers < ENSEMBLE) {
             throw new CommandFailure("--fault zookeeper needs an ensemble: use --zookeepers " + ENSEMBLE);
         }

@@ -3,11 +3,14 @@ package io.regent.lab.drill;
 import static io.regent.cli.common.CommandFailure.requireWithin;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Faults;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.PowerCut;
 import io.regent.lab.drill.fault.Victim;
+import java.time.Duration;
+import java.util.Iterator;
 import java.util.OptionalLong;
 import picocli.CommandLine.Option;
 
@@ -17,12 +20,16 @@ import picocli.CommandLine.Option;
  * <p>Filled by the command line; one thread.
  */
 final class FaultOptions {
-    private static final int DEFAULT_PAUSE_S = 5;
+    /** The longest time of any option: a drill counts milliseconds in 32 bits. */
+    static final Duration MAX_TIME = Duration.ofMillis(Integer.MAX_VALUE);
+
+    private static final Duration DEFAULT_PAUSE = Duration.ofSeconds(5);
     private static final int MAX_ROUNDS = 10_000;
 
     @Option(
             names = "--fault",
             paramLabel = "FAULT",
+            completionCandidates = FaultNames.class,
             description = "kill (kill -9), stop (controlled shutdown), hang (SIGSTOP), cut (drop all of the broker's"
                     + " packets), cut-zookeeper (drop those to and from ZooKeeper), znode (delete /controller), session"
                     + " (expire the controller's session), zookeeper (kill ZooKeeper servers), restart (rolling"
@@ -34,6 +41,7 @@ final class FaultOptions {
     @Option(
             names = "--victim",
             paramLabel = "BROKER",
+            completionCandidates = VictimNames.class,
             description =
                     "controller, leader (of partition 0), follower (the broker other than the controller that leads the most partitions), each (these three in turn) or a broker id (default: controller).")
     private String victim;
@@ -46,9 +54,11 @@ final class FaultOptions {
 
     @Option(
             names = "--stagger",
-            paramLabel = "MS",
-            description = "For --fault power: the delay between two kills (default: 0, all at once).")
-    private Integer staggerMs;
+            paramLabel = "TIME",
+            converter = Units.MillisecondsConverter.class,
+            description = "For --fault power: the delay between two kills (default: 0, all at once)."
+                    + Units.MILLISECONDS_HELP)
+    private Duration stagger;
 
     @Option(
             names = "--damaged",
@@ -59,16 +69,20 @@ final class FaultOptions {
 
     @Option(
             names = "--pause",
-            paramLabel = "SECONDS",
-            description = "How long to wait before each fault, after the cluster is healthy (default: 5).")
-    private Integer pauseSeconds;
+            paramLabel = "TIME",
+            converter = Units.SecondsConverter.class,
+            description = "How long to wait before each fault, after the cluster is healthy (default: 5s)."
+                    + Units.SECONDS_HELP)
+    private Duration pause;
 
     @Option(
             names = "--expect",
-            paramLabel = "MS",
+            paramLabel = "TIME",
+            converter = Units.MillisecondsConverter.class,
             description =
-                    "The longest acceptable write outage of a partition (default: derived from the cluster's settings).")
-    private Integer expectedMs;
+                    "The longest acceptable write outage of a partition (default: derived from the cluster's settings)."
+                            + Units.MILLISECONDS_HELP)
+    private Duration expected;
 
     /**
      * @param rounds how often, or null for the fault's own number
@@ -82,11 +96,13 @@ final class FaultOptions {
                     "--fault " + kind.name() + " chooses its own victim and cannot be used with --victim");
         }
         int times = rounds == null ? kind.rounds() : rounds;
-        int pause = first(pauseSeconds, common.pauseSeconds, DEFAULT_PAUSE_S);
-        Integer expected = first(expectedMs, common.expectedMs, null);
+        Duration wait = first(pause, common.pause, DEFAULT_PAUSE);
+        Duration outage = first(expected, common.expected, null);
         requireWithin("--kills", times, 1, MAX_ROUNDS);
-        requireWithin("--pause", pause, 0, Integer.MAX_VALUE / 1_000);
-        requireWithin("--expect", expected == null ? 1 : expected, 1, Integer.MAX_VALUE);
+        requireWithin("--pause", wait, Duration.ZERO, MAX_TIME);
+        if (outage != null) {
+            requireWithin("--expect", outage, Duration.ofMillis(1), MAX_TIME);
+        }
         Victim whom = kind.needs().contains(Need.VICTIM)
                 ? Victim.parse(first(victim, common.victim, "controller"))
                 : new Victim.Controller();
@@ -94,8 +110,8 @@ final class FaultOptions {
                 kind,
                 whom,
                 times,
-                pause * 1_000L,
-                expected == null ? OptionalLong.empty() : OptionalLong.of(expected),
+                wait.toMillis(),
+                outage == null ? OptionalLong.empty() : OptionalLong.of(outage.toMillis()),
                 false);
     }
 
@@ -104,7 +120,7 @@ final class FaultOptions {
         if (kind instanceof PowerCut) {
             return powerCut(common);
         }
-        if (victims != null || staggerMs != null || damaged != null) {
+        if (victims != null || stagger != null || damaged != null) {
             throw new CommandFailure("--victims, --stagger and --damaged require --fault power, not " + kind.name());
         }
         return kind;
@@ -112,15 +128,29 @@ final class FaultOptions {
 
     private PowerCut powerCut(FaultOptions common) {
         int failing = first(victims, common.victims, 1);
-        int apartMs = first(staggerMs, common.staggerMs, 0);
+        Duration apart = first(stagger, common.stagger, Duration.ZERO);
         int losing = first(damaged, common.damaged, failing);
         requireWithin("--victims", failing, 1, DrillOptions.MAX_BROKERS);
-        requireWithin("--stagger", apartMs, 0, Integer.MAX_VALUE);
+        requireWithin("--stagger", apart, Duration.ZERO, MAX_TIME);
         requireWithin("--damaged", losing, 0, failing);
-        return new PowerCut(failing, apartMs, losing);
+        return new PowerCut(failing, (int) apart.toMillis(), losing);
     }
 
     private static <T> T first(T own, T common, T otherwise) {
         return own != null ? own : common != null ? common : otherwise;
+    }
+
+    static final class FaultNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Faults.names().iterator();
+        }
+    }
+
+    static final class VictimNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Victim.NAMES.iterator();
+        }
     }
 }

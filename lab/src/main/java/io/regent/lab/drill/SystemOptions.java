@@ -29,6 +29,7 @@ public final class SystemOptions {
     @Option(
             names = "--only",
             paramLabel = "SYSTEM,...",
+            hideParamSyntax = true,
             split = ",",
             description = "Run only on these systems: ${COMPLETION-CANDIDATES}.")
     private List<Name> only;
@@ -70,8 +71,8 @@ public final class SystemOptions {
     public DrilledSystem find(Name name, PrintWriter out) {
         return switch (name) {
             case regent -> DrilledSystem.regent();
-            case zookeeper -> DrilledSystem.kafka(KafkaMode.zookeeper, kafkaHome, out);
-            case kraft -> DrilledSystem.kafka(KafkaMode.kraft, kraftHome, out);
+            case zookeeper -> DrilledSystem.kafka(KafkaMode.zookeeper, kafkaHome, "--kafka-home", out);
+            case kraft -> DrilledSystem.kafka(KafkaMode.kraft, kraftHome, "--kraft-home", out);
         };
     }
 

@@ -22,19 +22,15 @@ public final class KafkaJars {
 
     /** The Kafka versions to choose from; each is a Maven project in {@code it-tests/peers}. */
     public enum Line {
-        LAST_WITH_ZOOKEEPER(
-                "kafka-3.9", "Apache Kafka 3.x is needed: unpack it and pass its directory with --kafka-home"),
-        NEWEST(
-                "kafka-4",
-                "Apache Kafka 4.x is needed: unpack it and pass its directory with --kraft-home (for a drill,"
-                        + " --kafka-home)");
+        LAST_WITH_ZOOKEEPER("kafka-3.9", "3.x"),
+        NEWEST("kafka-4", "4.x");
 
         private final String project;
-        private final String need;
+        private final String versions;
 
-        Line(String project, String need) {
+        Line(String project, String versions) {
             this.project = project;
-            this.need = need;
+            this.versions = versions;
         }
     }
 
@@ -46,15 +42,16 @@ public final class KafkaJars {
      * @throws CommandFailure when they are missing and cannot be downloaded
      */
     public static Path fetched(PrintWriter out) {
-        return fetched(Line.LAST_WITH_ZOOKEEPER, out);
+        return fetched(Line.LAST_WITH_ZOOKEEPER, "--kafka-home", out);
     }
 
     /**
      * The directory with the jars.
      *
+     * @param option the option with which the user can give a distribution instead
      * @throws CommandFailure when they are missing and cannot be downloaded
      */
-    public static Path fetched(Line line, PrintWriter out) {
+    public static Path fetched(Line line, String option, PrintWriter out) {
         Path peer = Home.directory().resolve("it-tests").resolve("peers").resolve(line.project);
         Path jars = peer.resolve("target").resolve("lib");
         // A fetch that was cut off leaves some of the jars, and this file.
@@ -63,7 +60,9 @@ public final class KafkaJars {
             return jars;
         }
         if (!Home.isClone()) {
-            throw new CommandFailure(line.need + " (only a source checkout can download it)");
+            throw new CommandFailure(
+                    "Apache Kafka " + line.versions + " is needed: unpack it and pass its directory with " + option
+                            + " (only a source checkout can download it)");
         }
         out.println("Fetching Apache Kafka with Maven into " + jars + " (first use)");
         Path log = peer.resolve("target").resolve("fetch.log");
@@ -75,8 +74,8 @@ public final class KafkaJars {
             Files.deleteIfExists(unfinished);
         } catch (IOException e) {
             throw new CommandFailure(
-                    "cannot fetch Apache Kafka: " + e.getMessage()
-                            + " (alternatively, pass a local distribution with --kafka-home or --kraft-home)",
+                    "cannot fetch Apache Kafka: " + e.getMessage() + " (alternatively, pass a local distribution with "
+                            + option + ")",
                     e);
         }
         return jars;

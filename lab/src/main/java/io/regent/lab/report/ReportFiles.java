@@ -32,7 +32,8 @@ public final class ReportFiles {
         }
     }
 
-    private static void requireWritable(Path file) {
+    /** @throws CommandFailure unless the file can be written */
+    public static void requireWritable(Path file) {
         if (Files.isDirectory(file)) {
             throw new CommandFailure("cannot write " + file + ": it is a directory");
         }

@@ -3,6 +3,7 @@ package io.regent.lab.traffic;
 import static io.regent.cli.common.CommandFailure.requireWithin;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
 import io.regent.cli.node.BrokerJvm;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.lab.drill.SystemOptions;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code regent compare traffic}: starts a cluster of each system, and measures them in turns. */
 @Command(
@@ -53,12 +56,19 @@ public final class TrafficCommand implements Callable<Integer> {
     private static final int MAX_BROKERS = 9;
 
     /** A second writes some hundred megabytes for each replica, which stay until the round ends. */
-    private static final int MAX_SECONDS = 30;
+    private static final Duration MAX_MEASURING = Duration.ofSeconds(30);
 
     private static final Map<String, String> SETTINGS =
             Map.of("log.segment.delete.delay.ms", "100", "log.initial.task.delay.ms", "0");
 
-    private static final int MAX_WARM_UP_SECONDS = 3_600;
+    private static final Duration MAX_WARM_UP = Duration.ofHours(1);
+
+    static final class WorkloadNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Workload.choices().iterator();
+        }
+    }
 
     /** The values of {@code --only}. */
     enum Measured {
@@ -72,21 +82,25 @@ public final class TrafficCommand implements Callable<Integer> {
 
     @Option(
             names = "--warm-up",
-            paramLabel = "N",
+            paramLabel = "N|TIME",
             description =
-                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload: the most seconds that three brokers get for that (default: 360); one broker gets a third.")
-    private Optional<Integer> warmUp = Optional.empty();
+                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload: the most time that three brokers get for that (default: 6m); one broker gets a third."
+                            + Units.SECONDS_HELP)
+    private Optional<String> warmUp = Optional.empty();
 
     @Option(
             names = "--seconds",
-            paramLabel = "N",
+            paramLabel = "TIME",
+            converter = Units.SecondsConverter.class,
             description =
-                    "How long each figure is measured in a round (default: 2; with one workload 10, with several 3).")
-    private Optional<Integer> seconds = Optional.empty();
+                    "How long each figure is measured in a round (default: 2s; with one workload 10s, with several 3s)."
+                            + Units.SECONDS_HELP)
+    private Optional<Duration> measuring = Optional.empty();
 
     @Option(
             names = "--workload",
             paramLabel = "NAME",
+            completionCandidates = WorkloadNames.class,
             split = ",",
             description =
                     "Measure throughput, processor time and p99 with a load that is too cheap to be the limit: all, or any of "
@@ -133,7 +147,7 @@ public final class TrafficCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        seconds.ifPresent(given -> requireWithin("--seconds", given, 1, MAX_SECONDS));
+        measuring.ifPresent(given -> requireWithin("--seconds", given, Duration.ofSeconds(1), MAX_MEASURING));
         if (spec.commandLine().getParseResult().hasMatchedOption("--workload")) {
             refuse("cannot be used with --workload", "--rounds", "--brokers", "--scraped");
             compareWorkloads();
@@ -153,7 +167,7 @@ public final class TrafficCommand implements Callable<Integer> {
     }
 
     private void compareWorkloads() {
-        warmUp.ifPresent(given -> requireWithin("--warm-up", given, 0, MAX_WARM_UP_SECONDS));
+        Duration warmUpTime = warmUpTime();
         Set<Workload> chosen = Workload.named(workloads);
         files.check();
         Invocation invocation =
@@ -170,14 +184,35 @@ public final class TrafficCommand implements Callable<Integer> {
                 () -> kafka(out),
                 secure,
                 SETTINGS,
-                Duration.ofSeconds(warmUp.orElse(360)),
-                Duration.ofSeconds(seconds.orElse(chosen.size() == 1 ? 10 : 3)));
+                warmUpTime,
+                measuring.orElse(Duration.ofSeconds(chosen.size() == 1 ? 10 : 3)));
         new WorkloadComparison(plan, out).run(files, invocation);
+    }
+
+    private Duration warmUpTime() {
+        try {
+            Duration time = new Units.SecondsConverter().convert(warmUp.orElse("6m"));
+            requireWithin("--warm-up", time, Duration.ZERO, MAX_WARM_UP);
+            return time;
+        } catch (TypeConversionException e) {
+            throw new CommandFailure("--warm-up: " + e.getMessage(), e);
+        }
+    }
+
+    private int warmUpRounds() {
+        try {
+            return Integer.parseInt(warmUp.orElse("3"));
+        } catch (NumberFormatException e) {
+            throw new CommandFailure(
+                    "--warm-up must be a number of rounds, not: " + warmUp.orElseThrow()
+                            + "; it is a time only with --workload",
+                    e);
+        }
     }
 
     private void compareWithJavaClients() throws InterruptedException {
         requireWithin("--rounds", rounds, 1, MAX_ROUNDS);
-        warmUp.ifPresent(given -> requireWithin("--warm-up", given, 0, MAX_ROUNDS));
+        requireWithin("--warm-up", warmUpRounds(), 0, MAX_ROUNDS);
         requireWithin("--brokers", brokers, 1, MAX_BROKERS);
         if (scraped && brokers > 1) {
             throw new CommandFailure("--scraped measures a single broker and cannot be used with --brokers");
@@ -226,7 +261,7 @@ public final class TrafficCommand implements Callable<Integer> {
 
     private Report measure(Map<String, OwnCluster> clusters, PrintWriter out) throws InterruptedException {
         SequencedMap<String, List<Map<TrafficFigure, Long>>> measured = new LinkedHashMap<>();
-        for (int round = 1 - warmUp.orElse(3); round <= rounds; round++) {
+        for (int round = 1 - warmUpRounds(); round <= rounds; round++) {
             out.println(round < 1 ? "Warming up" : "Round " + round + " of " + rounds);
             for (var system : clusters.entrySet()) {
                 Map<TrafficFigure, Long> figures = measureOnce(system.getKey(), system.getValue());
@@ -241,7 +276,7 @@ public final class TrafficCommand implements Callable<Integer> {
 
     private Map<TrafficFigure, Long> measureOnce(String name, OwnCluster cluster) throws InterruptedException {
         try (TrafficRound round =
-                new TrafficRound(cluster.clients(), cluster::brokersCpuMs, Duration.ofSeconds(seconds.orElse(2)))) {
+                new TrafficRound(cluster.clients(), cluster::brokersCpuMs, measuring.orElse(Duration.ofSeconds(2)))) {
             return round.measure(brokers);
         } catch (ExecutionException | KafkaException e) {
             throw new CommandFailure("a client of " + name + " failed: " + e.getMessage(), e);

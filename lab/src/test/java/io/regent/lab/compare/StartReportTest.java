@@ -3,6 +3,7 @@ package io.regent.lab.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.lab.report.TextRenderer;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -25,7 +26,7 @@ class StartReportTest {
                         new Measurement(Measurement.Kind.EMPTY, 3_600, 0, 330 * 1024),
                         new Measurement(Measurement.Kind.WITH_TOPIC, 3_600, 8_000, 330 * 1024)));
 
-        assertThat(TextRenderer.lines(StartReport.of(starts, 20, 5)))
+        assertThat(TextRenderer.lines(StartReport.of(starts, 20, Duration.ofSeconds(5))))
                 .containsExactly(
                         "Median (min to max)",
                         "",

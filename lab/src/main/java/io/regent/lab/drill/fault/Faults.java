@@ -1,8 +1,8 @@
 package io.regent.lab.drill.fault;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Nearest;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** All faults, by their names. Immutable; any thread. */
 public final class Faults {
@@ -27,12 +27,16 @@ public final class Faults {
         return ALL;
     }
 
+    public static List<String> names() {
+        return ALL.stream().map(Fault::name).toList();
+    }
+
     /** @throws CommandFailure when there is no such fault */
     public static Fault named(String name) {
         return ALL.stream()
                 .filter(fault -> fault.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure("--fault must be one of "
-                        + ALL.stream().map(Fault::name).collect(Collectors.joining(", ")) + ", not: " + name));
+                .orElseThrow(() -> new CommandFailure("--fault must be one of " + String.join(", ", names()) + ", not: "
+                        + name + Nearest.hint(name, names())));
     }
 }

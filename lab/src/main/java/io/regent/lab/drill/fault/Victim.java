@@ -1,10 +1,14 @@
 package io.regent.lab.drill.fault;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Nearest;
 import java.util.List;
 
 /** The broker that a drill kills. */
 public sealed interface Victim {
+    /** The words that {@link #parse} reads. */
+    List<String> NAMES = List.of("controller", "leader", "follower", "each");
+
     /** The active controller at the time of the kill. */
     record Controller() implements Victim {}
 
@@ -50,6 +54,8 @@ public sealed interface Victim {
 
     private static CommandFailure unreadable(String text, NumberFormatException cause) {
         return new CommandFailure(
-                "--victim must be controller, leader, follower, each or a broker id, not: " + text, cause);
+                "--victim must be controller, leader, follower, each or a broker id, not: " + text
+                        + Nearest.hint(text, NAMES),
+                cause);
     }
 }

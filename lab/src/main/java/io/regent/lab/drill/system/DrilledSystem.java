@@ -36,10 +36,11 @@ public sealed interface DrilledSystem {
      * Apache Kafka.
      *
      * @param home a Kafka distribution, or null to download one with Maven
+     * @param option the option with which the user gives {@code home}
      * @param out where to announce the download
      * @throws CommandFailure when there is no Kafka with this mode
      */
-    static DrilledSystem kafka(KafkaMode mode, Path home, PrintWriter out) {
+    static DrilledSystem kafka(KafkaMode mode, Path home, String option, PrintWriter out) {
         return switch (mode) {
             case zookeeper -> {
                 KafkaLauncher launcher = new KafkaLauncher(home == null ? KafkaJars.fetched(out) : home);
@@ -47,7 +48,7 @@ public sealed interface DrilledSystem {
             }
             case kraft -> {
                 KRaftLauncher launcher =
-                        new KRaftLauncher(home == null ? KafkaJars.fetched(KafkaJars.Line.NEWEST, out) : home);
+                        new KRaftLauncher(home == null ? KafkaJars.fetched(KafkaJars.Line.NEWEST, option, out) : home);
                 yield new Quorum("Kafka " + launcher.version() + " KRaft", launcher);
             }
         };

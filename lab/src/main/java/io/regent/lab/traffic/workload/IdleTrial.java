@@ -38,7 +38,7 @@ final class IdleTrial {
             Map<Figure, Double> figures = new EnumMap<>(Figure.class);
             for (long pid : servers.pids()) {
                 double residentMb = ProcessMemory.residentKb(pid) / 1024.0;
-                double cpuMs = (ProcessTable.cpuMs(pid) - startMs.get(pid)) * 60.0 / time.toSeconds();
+                double cpuMs = (ProcessTable.cpuMs(pid) - startMs.get(pid)) * 60_000.0 / time.toMillis();
                 figures.merge(Figure.IDLE_CPU, cpuMs, Math::max);
                 figures.merge(Figure.RESIDENT, residentMb, Math::max);
                 each.accept("idle, " + system + ", pid " + pid + ": " + Numbers.rounded(cpuMs) + " ms a minute, "

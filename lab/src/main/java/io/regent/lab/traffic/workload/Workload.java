@@ -1,6 +1,8 @@
 package io.regent.lab.traffic.workload;
 
+import com.google.common.base.Splitter;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Nearest;
 import io.regent.cli.common.Terminal;
 import io.regent.lab.report.Numbers;
 import java.util.EnumSet;
@@ -93,11 +95,16 @@ public enum Workload {
         for (String name : names) {
             if (matching(name).isEmpty()) {
                 throw new CommandFailure("there is no workload '" + Terminal.printable(name) + "'; choose " + ALL
-                        + ", or from " + NAMES);
+                        + ", or from " + NAMES + Nearest.hint(name, choices()));
             }
             chosen.addAll(matching(name));
         }
         return chosen;
+    }
+
+    /** The words that {@link #named} takes. */
+    public static List<String> choices() {
+        return Splitter.on(", ").splitToList(ALL + ", " + NAMES);
     }
 
     private static List<Workload> matching(String name) {

@@ -1,0 +1,149 @@
+package io.regent.cli.cluster;
+
+import com.google.common.collect.ImmutableMap;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Terminal;
+import io.regent.cli.common.TextTable;
+import io.regent.cli.node.ActiveController;
+import io.regent.cli.node.NodeProcess;
+import io.regent.cli.node.ProcessState;
+import io.regent.cli.node.ZooKeeperView;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The nodes of a local cluster at one moment, as a table and as a JSON document. Immutable.
+ *
+ * @param controller none also if ZooKeeper could not be read
+ * @param problem why ZooKeeper could not be read
+ */
+record ClusterStatus(String bootstrap, List<Node> nodes, ActiveController controller, Optional<String> problem) {
+    private static final int ZOOKEEPER_TIMEOUT_MS = 3_000;
+
+    /** @param registered empty for ZooKeeper, and if ZooKeeper could not be read */
+    record Node(
+            NodeName name,
+            String address,
+            ProcessState state,
+            Optional<Boolean> registered,
+            Optional<Long> pid,
+            Path log,
+            Optional<String> page) {}
+
+    static ClusterStatus read(LocalCluster cluster) {
+        ProcessState zooKeeper = cluster.stateOf(NodeName.ZOOKEEPER);
+        if (zooKeeper != ProcessState.RUNNING) {
+            return withoutZooKeeper(cluster, "ZooKeeper is " + word(zooKeeper));
+        }
+        try (ZooKeeperView view = cluster.viewZooKeeper(ZOOKEEPER_TIMEOUT_MS)) {
+            return new ClusterStatus(
+                    cluster.bootstrap(),
+                    nodes(cluster, Optional.of(view.brokers())),
+                    view.controller(),
+                    Optional.empty());
+        } catch (CommandFailure e) {
+            return withoutZooKeeper(cluster, e.getMessage());
+        }
+    }
+
+    private static ClusterStatus withoutZooKeeper(LocalCluster cluster, String reason) {
+        return new ClusterStatus(
+                cluster.bootstrap(), nodes(cluster, Optional.empty()), ActiveController.NONE, Optional.of(reason));
+    }
+
+    private static List<Node> nodes(LocalCluster cluster, Optional<List<Integer>> registered) {
+        List<Node> nodes = new ArrayList<>();
+        for (NodeName name : cluster.nodes()) {
+            ProcessState state = cluster.stateOf(name);
+            nodes.add(new Node(
+                    name,
+                    cluster.state().addressOf(name),
+                    state,
+                    registered.filter(ids -> name.isBroker()).map(ids -> ids.contains(name.brokerId())),
+                    cluster.state()
+                            .processOf(name)
+                            .filter(process -> state.alive())
+                            .map(NodeProcess::pid),
+                    cluster.files().log(name),
+                    cluster.files().page(name)));
+        }
+        return nodes;
+    }
+
+    boolean hasLiveNode() {
+        return nodes.stream().anyMatch(node -> node.state().alive());
+    }
+
+    List<String> lines() {
+        TextTable table = new TextTable("ID", "ADDRESS", "STATE", "ROLE", "PID", "LOG");
+        for (Node node : nodes) {
+            table.row(
+                    node.name().asTarget(),
+                    node.address(),
+                    state(node),
+                    role(node.name()),
+                    node.pid().map(String::valueOf).orElse("-"),
+                    node.log().toString());
+        }
+        List<String> lines = new ArrayList<>(table.lines());
+        problem.filter(reason -> hasLiveNode())
+                .ifPresent(reason -> lines.add(Terminal.printable(
+                        "The controller and the brokers' registrations are not known: " + reason + ".")));
+        return lines;
+    }
+
+    private static String state(Node node) {
+        boolean isUnregistered = node.registered().equals(Optional.of(false));
+        return switch (node.state()) {
+            case PAUSED -> isUnregistered ? "paused, unregistered" : "paused";
+            case GONE -> node.registered().orElse(false) ? "dead, registered" : "dead";
+            case RUNNING -> isUnregistered ? "unregistered" : "running";
+        };
+    }
+
+    private String role(NodeName node) {
+        if (!node.isBroker()) {
+            return "ZooKeeper";
+        }
+        return controller.exists() && node.brokerId() == controller.brokerId()
+                ? "controller, epoch " + controller.epochText()
+                : "broker";
+    }
+
+    Map<String, ?> document() {
+        return ImmutableMap.of(
+                "bootstrap",
+                bootstrap,
+                "controller",
+                Optional.of(controller)
+                        .filter(ActiveController::exists)
+                        .map(active -> ImmutableMap.of("id", active.brokerId(), "epoch", active.epoch())),
+                "problem",
+                problem,
+                "nodes",
+                nodes.stream().map(ClusterStatus::document).toList());
+    }
+
+    private static Map<String, ?> document(Node node) {
+        return ImmutableMap.of(
+                "name", node.name(),
+                "id", Optional.of(node.name()).filter(NodeName::isBroker).map(NodeName::brokerId),
+                "address", node.address(),
+                "state", word(node.state()),
+                "registered", node.registered(),
+                "pid", node.pid(),
+                "log", node.log(),
+                "page", node.page());
+    }
+
+    private static String word(ProcessState state) {
+        return switch (state) {
+            case RUNNING -> "running";
+            case PAUSED -> "paused";
+            case GONE -> "dead";
+        };
+    }
+}

@@ -1,0 +1,39 @@
+package io.regent.cli.completion;
+
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code regent completion}: prints a shell's completion script for all commands. */
+@Command(
+        name = "completion",
+        description = {
+            "Print the completion script for bash or zsh.",
+            "To use it in the current shell: source <(regent completion bash). In zsh, run compinit first."
+        })
+public final class CompletionCommand implements Runnable {
+    enum Shell {
+        bash,
+        zsh
+    }
+
+    @Parameters(paramLabel = "SHELL", description = "One of ${COMPLETION-CANDIDATES}.")
+    private Shell shell;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        List<CommandSpec> commands = Completions.commands(spec.root());
+        spec.commandLine()
+                .getOut()
+                .print(
+                        switch (shell) {
+                            case bash -> BashScript.of(commands);
+                            case zsh -> ZshScript.of(commands);
+                        });
+    }
+}

@@ -74,13 +74,13 @@ class MistakesTest {
             cluster kill controler            | did you mean controller?
             cluster logs broker-2             | did you mean 2?
             replicas apply                    | FILE is missing. The plan
-            replicas plan --topics (          | --topics must be a regular expression
+            replicas plan --topics (          | --topics '(' is not a regular expression
             maintenance check one             | IDS: 'one' is not a broker id
             completion fish                   | SHELL must be bash or zsh, not: fish
             drill --fault hnag                | did you mean hang?
             drill --victim laeder             | did you mean leader?
             drill --pause soon                | --pause: 'soon' is not a duration
-            drill --pause 30d                 | --pause must be between 0 s and 24 d 20 h, not 30 d
+            drill --pause 30d                 | --pause must be between 0 s and 24 d 20 h
             drill --victim 9                  | --victim 9 is not a broker of the temporary cluster, whose ids are 1 to 3
             compare failover --victim 0       | --victim 0 is not a broker of the temporary cluster
             drill --override num.partitions=x | Invalid value x for configuration num.partitions
@@ -89,11 +89,11 @@ class MistakesTest {
             drill --override log.dirs=/x      | each broker needs its own log.dirs
             compare controller --heap 512     | --heap: a heap of 512 B is too small
             compare controller --json /no/such/file | cannot write /no/such/file
-            compare controller --standby 2h   | --standby must be between 0 s and 1 h, not 2 h
-            compare start --idle 3601         | --idle must be between 1 ms and 1 h, not 1 h 1 s
-            compare traffic --seconds 1m      | --seconds must be between 1 s and 30 s, not 1 min
+            compare controller --standby 2h   | --standby must be between 0 s and 1 h
+            compare start --idle 3601         | --idle must be between 1 ms and 1 h
+            compare traffic --seconds 1m      | --seconds must be between 1 s and 30 s
             compare traffic --warm-up 5s      | it is a time only with --workload
-            compare traffic --workload tail --warm-up 2h | --warm-up must be between 0 s and 1 h, not 2 h
+            compare traffic --workload tail --warm-up 2h | --warm-up must be between 0 s and 1 h
             compare traffic --workload smal-1 | did you mean small-1?
             """)
     void aMistakeGetsOneSentenceAndNothingStarts(String line, String sentence) {

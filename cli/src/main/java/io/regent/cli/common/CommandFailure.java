@@ -28,8 +28,8 @@ public final class CommandFailure extends RuntimeException {
     /** @throws CommandFailure naming the option, unless its duration is in this range */
     public static void requireWithin(String option, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new CommandFailure(option + " must be between " + Units.duration(min) + " and " + Units.duration(max)
-                    + ", not " + Units.duration(value));
+            throw new CommandFailure(
+                    option + " must be between " + Units.duration(min) + " and " + Units.duration(max));
         }
     }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.PatternSyntaxException;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgSpec;
@@ -112,9 +111,6 @@ public final class Mistakes {
         Class<?> type = types[types.length - 1];
         if (argument.converters().length > 0 && cause instanceof TypeConversionException) {
             return name + ": " + cause.getMessage();
-        }
-        if (cause instanceof PatternSyntaxException syntax) {
-            return name + " must be a regular expression, not: " + value + " (" + syntax.getDescription() + ")";
         }
         if (argument.arity().max() == 0) {
             return name + " takes no value; omit =" + value;

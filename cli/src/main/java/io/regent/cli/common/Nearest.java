@@ -13,13 +13,13 @@ public final class Nearest {
     /** With more edits than one in this many letters, a word is another word. */
     private static final int LETTERS_PER_EDIT = 3;
 
-    /** A shorter beginning fits too many words. */
-    private static final int MIN_PREFIX = 3;
+    /** A shorter part fits too many words. */
+    private static final int MIN_PART = 3;
 
     private Nearest() {}
 
     /**
-     * The candidate that is the fewest edits away, or else one that begins with the word or is its beginning. The first one wins
+     * The candidate that is the fewest edits away, or else one that only adds or omits a beginning or an end. The first one wins
      * a tie. Empty if none is similar.
      */
     public static Optional<String> to(String word, Collection<String> candidates) {
@@ -29,13 +29,16 @@ public final class Nearest {
                 .filter(candidate -> edits(word, candidate) <= typed.length() / LETTERS_PER_EDIT)
                 .min(byEdits)
                 .or(() -> candidates.stream()
-                        .filter(candidate -> isPrefix(typed, letters(candidate)) || isPrefix(letters(candidate), typed))
+                        .filter(candidate ->
+                                isAtAnEnd(typed, letters(candidate)) || isAtAnEnd(letters(candidate), typed))
                         .min(byEdits));
     }
 
     /** The end of a message, such as "; did you mean cluster?". Empty if no candidate is similar. */
     public static String hint(String word, Collection<String> candidates) {
-        return to(word, candidates).map(meant -> "; did you mean " + meant + "?").orElse("");
+        return to(word, candidates)
+                .map(meant -> "; did you mean " + meant + "?")
+                .orElse("");
     }
 
     /** How many letters must be added, removed, replaced or swapped with a neighbour (optimal string alignment distance). */
@@ -51,7 +54,10 @@ public final class Nearest {
                 }
                 int replaced = edits[i - 1][j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
                 edits[i][j] = Math.min(replaced, 1 + Math.min(edits[i - 1][j], edits[i][j - 1]));
-                if (i > 1 && j > 1 && from.charAt(i - 1) == to.charAt(j - 2) && from.charAt(i - 2) == to.charAt(j - 1)) {
+                if (i > 1
+                        && j > 1
+                        && from.charAt(i - 1) == to.charAt(j - 2)
+                        && from.charAt(i - 2) == to.charAt(j - 1)) {
                     edits[i][j] = Math.min(edits[i][j], edits[i - 2][j - 2] + 1);
                 }
             }
@@ -59,8 +65,8 @@ public final class Nearest {
         return edits[from.length()][to.length()];
     }
 
-    private static boolean isPrefix(String beginning, String word) {
-        return beginning.length() >= MIN_PREFIX && word.startsWith(beginning);
+    private static boolean isAtAnEnd(String part, String word) {
+        return part.length() >= MIN_PART && (word.startsWith(part) || word.endsWith(part));
     }
 
     private static String letters(String word) {

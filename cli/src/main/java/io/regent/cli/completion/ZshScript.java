@@ -83,9 +83,9 @@ final class ZshScript {
             case FILES -> "_files";
             case DIRECTORIES -> "_files -/";
             case WORDS ->
-                words.isEmpty()
-                        ? " "
-                        : argument.splitRegex().isEmpty() ? "(" + words + ")" : "_sequence compadd - " + words;
+                words.isEmpty() || argument.splitRegex().isEmpty()
+                        ? "( " + words + " )"
+                        : "_sequence compadd - " + words;
         };
         return ":" + escaped(argument.paramLabel()) + ":" + action;
     }

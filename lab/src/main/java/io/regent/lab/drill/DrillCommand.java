@@ -152,7 +152,6 @@ public final class DrillCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         Optional<ClusterShape> shape = ownShape(plan);
-        shape.ifPresent(this::checkOverrides);
         Workload workload = options.workload();
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
@@ -204,7 +203,9 @@ public final class DrillCommand implements Callable<Integer> {
             options.checkLoad(Short.MAX_VALUE);
             return Optional.empty();
         }
-        return Optional.of(options.shape(plan, failingDisks, overrides));
+        ClusterShape shape = options.shape(plan, failingDisks, overrides);
+        checkOverrides(shape);
+        return Optional.of(shape);
     }
 
     private void checkOverrides(ClusterShape shape) {

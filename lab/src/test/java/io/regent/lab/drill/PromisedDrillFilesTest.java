@@ -2,10 +2,12 @@ package io.regent.lab.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cli.common.Units;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.testing.Tables;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +39,11 @@ class PromisedDrillFilesTest {
         List<String> lines = new ArrayList<>();
         for (OptionSpec option :
                 command.parseArgs(file.options().toArray(String[]::new)).matchedOptionsSet()) {
-            lines.add(option.longestName() + " " + option.getValue());
+            Object value = option.getValue();
+            if (value instanceof Duration time) {
+                value = option.converters()[0] instanceof Units.SecondsConverter ? time.toSeconds() : time.toMillis();
+            }
+            lines.add(option.longestName() + " " + value);
         }
         DrillPlan plan = ((DrillOptions) command.getMixins().get("options")).plan(null, Optional.of(file));
         lines.add("timeout " + plan.timeoutMs() + " ms");

@@ -12,6 +12,7 @@ import io.regent.broker.cluster.ConfigFeeds;
 import io.regent.broker.cluster.ConsumerOffsetZnodes;
 import io.regent.broker.cluster.ControlledShutdownRequester;
 import io.regent.broker.cluster.InitialState;
+import io.regent.broker.cluster.InterBrokerAccess;
 import io.regent.broker.cluster.LocalControllerNode;
 import io.regent.broker.cluster.LogDirFailureHandler;
 import io.regent.broker.cluster.NodeRegistration;
@@ -426,7 +427,12 @@ final class BrokerAssembly {
                         : CompletableFuture.failedFuture(new IllegalStateException("the coordinator has not started")),
                 operations::read,
                 zooKeeper::unreachableSinceMs,
-                configuration.feeds().allTopicSettings(metadata, configuration.dynamic()));
+                configuration.feeds().allTopicSettings(metadata, configuration.dynamic()),
+                new InterBrokerAccess(
+                        self.id(),
+                        self.outgoing(),
+                        self.cluster().znodes(),
+                        () -> config.hasBrokerRole() || controller.isActive()));
     }
 
     private ReplicaManager startReplicas(

@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import io.regent.broker.cluster.BrokerAccess;
 import io.regent.broker.cluster.OperationsState;
 import io.regent.broker.cluster.TopicSettings;
 import io.regent.broker.metadata.MetadataCache;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.network.ListenerName;
  * @param operations requests marks, the plan and healing; the future completes within a moment, and is empty if they are not known yet
  * @param zooKeeperUnreachableSinceMs in milliseconds since 1970; empty while ZooKeeper is reachable
  * @param topicSettings returns the same instance until a setting changes
+ * @param brokers for what only the brokers know; its clients block
  */
 public record BrokerInsight(
         int brokerId,
@@ -45,7 +47,8 @@ public record BrokerInsight(
         Supplier<CompletableFuture<List<OpenTransaction>>> transactions,
         Supplier<CompletableFuture<Optional<OperationsState>>> operations,
         Supplier<OptionalLong> zooKeeperUnreachableSinceMs,
-        Supplier<TopicSettings> topicSettings) {
+        Supplier<TopicSettings> topicSettings,
+        BrokerAccess brokers) {
 
     /** What this node knows of the controller. */
     public interface ControllerInsight {

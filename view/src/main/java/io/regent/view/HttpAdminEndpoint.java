@@ -5,10 +5,13 @@ import com.sun.net.httpserver.HttpsServer;
 import io.regent.broker.AdminEndpoint;
 import io.regent.broker.BrokerInsight;
 import io.regent.view.cluster.ClusterJson;
+import io.regent.view.metrics.BrokerMetricsText;
+import io.regent.view.reading.ClusterReadings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /** Serves a broker's metrics, its health, the cluster as JSON and the live page, with the JDK's HTTP server. Thread-safe. */
 public final class HttpAdminEndpoint implements AdminEndpoint {
@@ -24,9 +27,11 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
         HttpServer server = bind(resolved, protection);
         ExecutorService threads = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("admin-", 0).factory());
-        ClusterJson cluster = new ClusterJson(broker);
+        ClusterReadings readings = new ClusterReadings(broker, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        ClusterJson cluster = new ClusterJson(broker, readings);
+        BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings::ownGroups);
         AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
-        server.createContext("/", new Pages(broker, cluster, hosts, new BasicLogin(protection.users())));
+        server.createContext("/", new Pages(broker, cluster, metrics, hosts, new BasicLogin(protection.users())));
         server.setExecutor(threads);
         server.start();
         String url = (protection.tls().isPresent() ? "https://" : "http://")
@@ -45,6 +50,7 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
                 server.stop(0);
                 threads.shutdownNow();
                 cluster.close();
+                readings.close();
             }
         };
     }

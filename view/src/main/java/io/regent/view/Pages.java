@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpHandler;
 import io.regent.broker.BrokerInsight;
 import io.regent.view.cluster.ClusterJson;
 import io.regent.view.cluster.ClusterQuery;
+import io.regent.view.cluster.Lookup;
 import io.regent.view.metrics.BrokerMetricsText;
 import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
@@ -55,10 +56,10 @@ final class Pages implements HttpHandler {
     private final AllowedHosts hosts;
     private final BasicLogin login;
 
-    Pages(BrokerInsight broker, ClusterJson cluster, AllowedHosts hosts, BasicLogin login) {
+    Pages(BrokerInsight broker, ClusterJson cluster, BrokerMetricsText metrics, AllowedHosts hosts, BasicLogin login) {
         this.broker = broker;
         this.cluster = cluster;
-        this.metrics = new BrokerMetricsText(broker.sensors());
+        this.metrics = metrics;
         this.hosts = hosts;
         this.login = login;
     }
@@ -126,29 +127,76 @@ final class Pages implements HttpHandler {
                 boolean ready = broker.isServing().getAsBoolean();
                 reply(exchange, ready ? 200 : 503, ready ? "ok" : "not ready: starting or shutting down");
             }
-            case "/cluster", "/cluster/partition" -> cluster(exchange, path);
+            case "/cluster" -> json(exchange, (out, wanted) -> cluster.write(out, ClusterQuery.of(wanted)));
+            case "/cluster/topics" ->
+                json(exchange, (out, wanted) -> cluster.topics().writeAll(out, ClusterQuery.of(wanted)));
+            case "/cluster/groups" ->
+                json(exchange, (out, wanted) -> cluster.groups().writeAll(out, ClusterQuery.of(wanted)));
+            case "/cluster/disks" ->
+                json(exchange, (out, wanted) -> cluster.topics().writeDisks(out));
+            case "/cluster/partition" -> one(exchange, "partition", this::partition);
+            case "/cluster/topic" ->
+                one(
+                        exchange,
+                        "topic",
+                        (out, wanted) ->
+                                cluster.topics().writeOne(out, required(wanted, "name"), ClusterQuery.of(wanted)));
+            case "/cluster/group" ->
+                one(
+                        exchange,
+                        "group",
+                        (out, wanted) ->
+                                cluster.groups().writeOne(out, required(wanted, "id"), ClusterQuery.of(wanted)));
             default -> file(exchange, path);
         }
     }
 
-    private void cluster(HttpExchange exchange, String path) throws IOException {
+    /** Writes JSON for the parameters of a request; throws {@link IllegalArgumentException} for one that cannot be used. */
+    @FunctionalInterface
+    private interface Json {
+        void write(OutputStream out, Map<String, String> parameters) throws IOException;
+    }
+
+    /** Likewise, for a thing that may be missing. */
+    @FunctionalInterface
+    private interface Search {
+        Lookup write(OutputStream out, Map<String, String> parameters) throws IOException;
+    }
+
+    private static void json(HttpExchange exchange, Json json) throws IOException {
+        one(exchange, "path", (out, parameters) -> {
+            json.write(out, parameters);
+            return Lookup.FOUND;
+        });
+    }
+
+    private static void one(HttpExchange exchange, String kind, Search search) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
+        Lookup outcome;
         try {
-            Map<String, String> parameters = parameters(exchange.getRequestURI().getRawQuery());
-            if (path.equals("/cluster")) {
-                cluster.write(body, ClusterQuery.of(parameters));
-            } else if (!cluster.writePartition(
-                    body,
-                    parameters.getOrDefault("topic", ""),
-                    ClusterQuery.number(parameters, "partition", 0, Integer.MAX_VALUE))) {
-                reply(exchange, 404, "Unknown partition.");
-                return;
-            }
+            outcome = search.write(body, parameters(exchange.getRequestURI().getRawQuery()));
         } catch (IllegalArgumentException e) {
             reply(exchange, 400, e.getMessage());
             return;
         }
-        send(exchange, 200, JSON, body::writeTo);
+        switch (outcome) {
+            case FOUND -> send(exchange, 200, JSON, body::writeTo);
+            case ABSENT -> reply(exchange, 404, "Unknown " + kind + ".");
+            case NOT_KNOWN ->
+                reply(exchange, 503, "This " + kind + " is not known at present; /cluster/" + kind + "s says why.");
+        }
+    }
+
+    private Lookup partition(OutputStream out, Map<String, String> parameters) throws IOException {
+        int number = ClusterQuery.number(parameters, "partition", 0, Integer.MAX_VALUE);
+        return cluster.writePartition(out, parameters.getOrDefault("topic", ""), number) ? Lookup.FOUND : Lookup.ABSENT;
+    }
+
+    private static String required(Map<String, String> parameters, String name) {
+        if (!parameters.containsKey(name)) {
+            throw new IllegalArgumentException("The parameter " + name + " is required.");
+        }
+        return parameters.get(name);
     }
 
     private static Map<String, String> parameters(String query) {

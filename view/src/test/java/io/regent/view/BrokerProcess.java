@@ -26,8 +26,11 @@ final class BrokerProcess implements AutoCloseable {
     private final Path directory;
     private Process process;
 
-    /** @param directory for its logs and its output */
-    BrokerProcess(int id, Path directory, String zooKeeper) throws IOException {
+    /**
+     * @param directory for its logs and its output
+     * @param more lines of its properties file, which replace the others
+     */
+    BrokerProcess(int id, Path directory, String zooKeeper, String... more) throws IOException {
         this.id = id;
         this.address = "127.0.0.1:" + TestPorts.next();
         String admin = "127.0.0.1:" + TestPorts.next();
@@ -45,7 +48,8 @@ final class BrokerProcess implements AutoCloseable {
                         "transaction.state.log.num.partitions=1",
                         "transaction.abort.timed.out.transaction.cleanup.interval.ms=200",
                         "log.cleaner.dedupe.buffer.size=2097152",
-                        "auto.leader.rebalance.enable=false"));
+                        "auto.leader.rebalance.enable=false",
+                        String.join("\n", more)));
     }
 
     /** Runs a broker until the process is killed. */
@@ -85,6 +89,10 @@ final class BrokerProcess implements AutoCloseable {
 
     boolean isAlive() {
         return process.isAlive();
+    }
+
+    Duration processorTime() {
+        return process.info().totalCpuDuration().orElseThrow();
     }
 
     void kill() throws InterruptedException {

@@ -33,6 +33,7 @@ public final class FakeCluster implements ControllerInsight {
     public static final ListenerName LISTENER = new ListenerName("PLAINTEXT");
 
     public final MetadataCache metadata = new MetadataCache();
+    public final FakeBrokers brokers = new FakeBrokers(metadata);
     public final Metrics sensors = new Metrics();
     public volatile boolean serving = true;
     public volatile List<Reassignment> reassignments = List.of();
@@ -66,7 +67,8 @@ public final class FakeCluster implements ControllerInsight {
                 () -> respond(transactions),
                 () -> CompletableFuture.completedFuture(operations),
                 () -> zooKeeperUnreachableSinceMs,
-                () -> settings);
+                () -> settings,
+                brokers);
     }
 
     private <T> CompletableFuture<T> respond(T value) {

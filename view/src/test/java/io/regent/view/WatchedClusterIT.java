@@ -162,6 +162,24 @@ class WatchedClusterIT {
     }
 
     @Test
+    void everyNodeShowsAGroupAndOnlyItsCoordinatorExportsIt() {
+        Awaitility.await().atMost(SOON).untilAsserted(() -> {
+            List<String> members = new ArrayList<>();
+            for (BrokerProcess broker : BROKER_PROCESSES) {
+                assertThat(ServedCluster.columns(cluster(broker).at("/groups/rows"), "id", "state", "topics"))
+                        .containsExactly("readers Empty [\"orders\"]");
+                assertThat(cluster(broker).at("/groups/lag").isNumber()).isTrue();
+                broker.get("metrics")
+                        .body()
+                        .lines()
+                        .filter(line -> line.startsWith("kafka_consumergroup_members"))
+                        .forEach(members::add);
+            }
+            assertThat(members).containsExactly("kafka_consumergroup_members{consumergroup=\"readers\"} 0");
+        });
+    }
+
+    @Test
     void everyPromisedMetricHasItsNameTypeAndLabels() throws Exception {
         produceWithQuota();
         Awaitility.await()

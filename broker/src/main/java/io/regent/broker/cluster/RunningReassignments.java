@@ -4,6 +4,7 @@ import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.client.OutgoingSecurity;
+import io.regent.broker.client.ReplicaSizes;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
@@ -149,16 +149,8 @@ public final class RunningReassignments implements AutoCloseable {
             LOG.debug("Cannot read the replica sizes of broker {}", broker, e);
             return;
         }
-        for (DescribeLogDirsResponseData.DescribeLogDirsResult dir :
-                response.data().results()) {
-            for (DescribeLogDirsResponseData.DescribeLogDirsTopic topic : dir.topics()) {
-                topic.partitions().stream()
-                        .filter(log -> !log.isFutureKey())
-                        .forEach(log -> sizes.put(
-                                new Replica(broker.id(), new TopicPartition(topic.name(), log.partitionIndex())),
-                                log.partitionSize()));
-            }
-        }
+        ReplicaSizes.of(response.data())
+                .forEach((partition, size) -> sizes.put(new Replica(broker.id(), partition), size));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.NoticedDeath;
+import io.regent.view.reading.ClusterReadings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -39,8 +40,10 @@ public final class ClusterJson implements AutoCloseable {
     private final ClusterGauges gauges;
     private final ReassignmentsJson reassignments;
     private final TransactionsJson transactions;
+    private final TopicsJson topics;
+    private final GroupsJson groups;
 
-    public ClusterJson(BrokerInsight broker) {
+    public ClusterJson(BrokerInsight broker, ClusterReadings readings) {
         this.broker = broker;
         this.history =
                 new ClusterHistory(broker.metadata().current(), broker.topicSettings(), System::currentTimeMillis);
@@ -49,15 +52,26 @@ public final class ClusterJson implements AutoCloseable {
         this.transactions = new TransactionsJson(broker.transactions(), System::currentTimeMillis);
         this.reassignments =
                 new ReassignmentsJson(broker.reassignments(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        this.topics = new TopicsJson(broker, readings, history::overview);
+        this.groups = new GroupsJson(readings.groups());
         broker.metadata().addListener(history);
         broker.metadata().addListener((now, deleted) -> terms.refresh());
         history.start();
     }
 
+    public TopicsJson topics() {
+        return topics;
+    }
+
+    public GroupsJson groups() {
+        return groups;
+    }
+
     /** Writes the cluster, with the partitions that are wanted. */
     public void write(OutputStream out, ClusterQuery query) throws IOException {
         terms.refresh();
-        // All three are requested before any is awaited, so that their waits overlap.
+        // All are requested before any is awaited, so that their waits overlap.
+        groups.prepare();
         var moving = reassignments.read();
         var open = transactions.read();
         Optional<OperationsState> operations = broker.operations().get().join();
@@ -77,6 +91,7 @@ public final class ClusterJson implements AutoCloseable {
             ReassignmentsJson.write(json, moving.join(), overview.snapshot());
             OperationsJson.write(json, operations);
             TransactionsJson.write(json, open.join());
+            groups.writeSummary(json);
             terms(json);
             changes(json, history.changes(SHOWN_CHANGES));
             timeline(json);

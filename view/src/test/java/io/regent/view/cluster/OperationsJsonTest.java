@@ -9,6 +9,7 @@ import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.PlanStatus;
 import io.regent.view.FakeCluster;
+import io.regent.view.reading.ClusterReadings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +26,8 @@ class OperationsJsonTest {
         cluster.announce(List.of(1), List.of());
         cluster.operations = state;
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (ClusterJson json = new ClusterJson(cluster.insight())) {
+        try (ClusterReadings readings = new ClusterReadings(cluster.insight(), () -> 0);
+                ClusterJson json = new ClusterJson(cluster.insight(), readings)) {
             json.write(out, ClusterQuery.of(Map.of()));
         }
         return new ObjectMapper().readTree(out.toByteArray());

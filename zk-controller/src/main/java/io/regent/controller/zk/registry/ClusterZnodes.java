@@ -6,7 +6,9 @@ import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -57,6 +59,34 @@ public final class ClusterZnodes {
                 handle -> handle.read(path)
                         .thenApply(found -> found.filter(znode -> !ControllerListingZnode.matches(znode.data()))
                                 .isPresent()));
+    }
+
+    /** The registered brokers. A registration that cannot be parsed is left out; the controller's part of the node reports it. */
+    public CompletableFuture<List<BrokerRegistration>> brokers() {
+        return RetriedCall.call(
+                session,
+                handle -> handle.children(BrokerZnode.PARENT)
+                        .thenCompose(ids -> Calls.readAll(
+                                handle,
+                                ids.stream()
+                                        .map(id -> BrokerZnode.PARENT + "/" + id)
+                                        .toList(),
+                                session.settings().maxInFlight()))
+                        .thenApply(read -> read.stream()
+                                .flatMap(found -> found.flatMap(ClusterZnodes::broker).stream())
+                                .toList()));
+    }
+
+    private static Optional<BrokerRegistration> broker(Znode znode) {
+        if (ControllerListingZnode.matches(znode.data())) {
+            return Optional.empty();
+        }
+        try {
+            int id = BrokerZnode.brokerId(znode.path().substring(BrokerZnode.PARENT.length() + 1));
+            return Optional.of(BrokerZnode.decode(id, znode.data(), znode.czxid()));
+        } catch (BadZnodeException e) {
+            return Optional.empty();
+        }
     }
 
     /** Whether this znode exists. */

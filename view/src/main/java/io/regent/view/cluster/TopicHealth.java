@@ -1,0 +1,72 @@
+package io.regent.view.cluster;
+
+import com.google.common.collect.Comparators;
+import io.regent.broker.metadata.TopicMetadata;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * The conditions of a topic's partitions, counted as in an {@link Overview}. Immutable.
+ *
+ * @param condition that of its worst partition
+ */
+record TopicHealth(
+        TopicMetadata topic,
+        Overview.Condition condition,
+        int leaderless,
+        OptionalLong belowMinIsr,
+        int underReplicated) {
+
+    /** The topics of users first, and among them the worst first, then by name. */
+    static List<TopicHealth> matching(Overview overview, ClusterQuery query) {
+        Map<String, List<Overview.Row>> troubled =
+                overview.troubled().stream().collect(Collectors.groupingBy(Overview.Row::topic));
+        return overview.topics().stream()
+                .filter(topic -> topic.name().contains(query.filter())
+                        && (!query.troubled() || troubled.containsKey(topic.name())))
+                .map(topic -> of(topic, troubled.getOrDefault(topic.name(), List.of())))
+                .sorted(Comparator.comparing(TopicHealth::isInternal).thenComparing(TopicHealth::condition))
+                .toList();
+    }
+
+    /** @param rows at least its unhealthy partitions */
+    static TopicHealth of(TopicMetadata topic, List<Overview.Row> rows) {
+        Overview.Condition worst = Overview.Condition.IN_SYNC;
+        int leaderless = 0;
+        int belowMinIsr = 0;
+        int underReplicated = 0;
+        boolean uncertain = false;
+        for (Overview.Row row : rows) {
+            worst = Comparators.min(worst, row.condition());
+            uncertain |= row.isUncertain();
+            switch (row.condition()) {
+                case LEADERLESS -> leaderless++;
+                case BELOW_MIN_ISR -> belowMinIsr++;
+                case UNDER_REPLICATED -> underReplicated++;
+                case IN_SYNC -> {}
+            }
+        }
+        return new TopicHealth(
+                topic,
+                worst,
+                leaderless,
+                uncertain ? OptionalLong.empty() : OptionalLong.of(belowMinIsr),
+                belowMinIsr + underReplicated);
+    }
+
+    boolean isInternal() {
+        return Topic.isInternal(topic.name());
+    }
+
+    /** The fewest replicas of any partition, since one that is being reassigned has more. */
+    int replicationFactor() {
+        return topic.partitions()
+                .mapToInt(state -> state.replicas().size())
+                .min()
+                .orElse(0);
+    }
+}

@@ -1,0 +1,339 @@
+package io.regent.view;
+
+import io.regent.broker.cluster.BrokerAccess;
+import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.TopicMetadata;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
+import org.apache.kafka.common.requests.ListGroupsRequest;
+import org.apache.kafka.common.requests.ListGroupsResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.utils.Utils;
+
+/** The brokers of a {@link FakeCluster}. They answer from what the test has set, and record each request. Thread-safe. */
+public final class FakeBrokers implements BrokerAccess {
+    public static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
+    public static final long DISK_BYTES = 1_000_000_000;
+
+    /** A partition's log, the same on each replica. */
+    public record Log(long start, long end, long bytes) {}
+
+    /** @param members their assignments by id */
+    public record StoredGroup(Map<TopicPartition, Long> committed, Map<String, List<TopicPartition>> members) {}
+
+    public record Sent(int broker, AbstractRequest request) {}
+
+    public final Map<TopicPartition, Log> logs = new ConcurrentHashMap<>();
+    public final Map<String, StoredGroup> groups = new ConcurrentHashMap<>();
+    public final Map<String, Map<String, String>> settingsInZooKeeper = new ConcurrentHashMap<>();
+    public final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
+    public final AtomicInteger openClients = new AtomicInteger();
+
+    /** Brokers that do not respond until they are removed from here; that refuse connections; that load groups; with a failed disk. */
+    public final Set<Integer> hung = ConcurrentHashMap.newKeySet();
+
+    public final Set<Integer> refusing = ConcurrentHashMap.newKeySet();
+    public final Set<Integer> loading = ConcurrentHashMap.newKeySet();
+    public final Set<Integer> failedDisk = ConcurrentHashMap.newKeySet();
+
+    /** What the ACLs allow. */
+    public volatile boolean mayDescribeCluster = true;
+
+    public volatile Predicate<String> mayDescribeGroup = group -> true;
+    public volatile Predicate<String> mayDescribeTopic = topic -> true;
+
+    /** They have the versions of Kafka 2.4. */
+    public volatile boolean old;
+
+    public volatile boolean getsAnnouncements = true;
+
+    private final MetadataCache metadata;
+
+    FakeBrokers(MetadataCache metadata) {
+        this.metadata = metadata;
+    }
+
+    public void commit(String group, Map<TopicPartition, Long> offsets) {
+        groups.put(group, new StoredGroup(offsets, Map.of()));
+    }
+
+    public List<Sent> sent(ApiKeys key) {
+        return sent.stream().filter(each -> each.request().apiKey() == key).toList();
+    }
+
+    public int coordinator(String group) {
+        TopicMetadata offsets = metadata.current().topic(OFFSETS).orElseThrow();
+        return offsets.partition(Utils.abs(group.hashCode()) % offsets.partitionCount())
+                .orElseThrow()
+                .leader();
+    }
+
+    @Override
+    public Client newClient() {
+        openClients.incrementAndGet();
+        return new Client() {
+            @Override
+            public AbstractResponse send(Node broker, AbstractRequest.Builder<?> builder) throws IOException {
+                AbstractRequest request = old && builder.apiKey() == ApiKeys.OFFSET_FETCH
+                        ? builder.build((short) 6)
+                        : builder.build(builder.latestAllowedVersion());
+                sent.add(new Sent(broker.id(), request));
+                while (hung.contains(broker.id()) && !Thread.currentThread().isInterrupted()) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+                }
+                if (refusing.contains(broker.id())) {
+                    throw new ConnectException("Connection refused");
+                }
+                return respond(broker.id(), request);
+            }
+
+            @Override
+            public void close() {
+                openClients.decrementAndGet();
+            }
+        };
+    }
+
+    private AbstractResponse respond(int broker, AbstractRequest request) {
+        return switch (request) {
+            case ListGroupsRequest list -> listGroups(broker);
+            case DescribeGroupsRequest describe ->
+                new DescribeGroupsResponse(new DescribeGroupsResponseData()
+                        .setGroups(describe.data().groups().stream()
+                                .map(this::describe)
+                                .toList()));
+            case OffsetFetchRequest fetch ->
+                new OffsetFetchResponse(
+                        fetch.groups().stream().map(this::offsets).toList(), fetch.version());
+            case ListOffsetsRequest list -> listOffsets(list);
+            case DescribeLogDirsRequest describe -> logDirs(broker);
+            case MetadataRequest wanted -> metadata(wanted);
+            default -> throw new AssertionError("Unexpected request " + request);
+        };
+    }
+
+    private ListGroupsResponse listGroups(int broker) {
+        if (loading.contains(broker)) {
+            return new ListGroupsResponse(
+                    new ListGroupsResponseData().setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code()));
+        }
+        return new ListGroupsResponse(new ListGroupsResponseData()
+                .setGroups(groups.keySet().stream()
+                        .filter(id -> coordinator(id) == broker && (mayDescribeCluster || mayDescribeGroup.test(id)))
+                        .map(id -> new ListedGroup().setGroupId(id))
+                        .toList()));
+    }
+
+    private DescribedGroup describe(String id) {
+        if (!mayDescribeGroup.test(id)) {
+            return DescribeGroupsResponse.groupError(id, Errors.GROUP_AUTHORIZATION_FAILED);
+        }
+        DescribedGroup group = new DescribedGroup().setGroupId(id).setProtocolType(ConsumerProtocol.PROTOCOL_TYPE);
+        groups.get(id)
+                .members()
+                .forEach((member, partitions) -> group.members()
+                        .add(new DescribedGroupMember()
+                                .setMemberId(member)
+                                .setClientId("client of " + member)
+                                .setClientHost("/10.0.0.7")
+                                .setMemberAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(
+                                        new ConsumerPartitionAssignor.Assignment(partitions))))));
+        return group.setGroupState(group.members().isEmpty() ? "Empty" : "Stable");
+    }
+
+    private OffsetFetchResponseGroup offsets(OffsetFetchRequestGroup wanted) {
+        OffsetFetchResponseGroup group = new OffsetFetchResponseGroup().setGroupId(wanted.groupId());
+        if (!mayDescribeGroup.test(wanted.groupId())) {
+            return group.setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code());
+        }
+        if (wanted.topics() == null) {
+            groups.get(wanted.groupId()).committed().forEach((partition, offset) -> {
+                if (mayDescribeTopic.test(partition.topic())) {
+                    group.topics().add(offset(partition, offset, Errors.NONE));
+                }
+            });
+        } else {
+            wanted.topics()
+                    .forEach(topic -> group.topics()
+                            .add(offset(new TopicPartition(topic.name(), 0), -1, topicError(topic.name()))));
+        }
+        return group;
+    }
+
+    private Errors topicError(String topic) {
+        return mayDescribeTopic.test(topic) ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
+    }
+
+    private static OffsetFetchResponseTopics offset(TopicPartition partition, long offset, Errors error) {
+        return new OffsetFetchResponseTopics()
+                .setName(partition.topic())
+                .setPartitions(List.of(new OffsetFetchResponsePartitions()
+                        .setPartitionIndex(partition.partition())
+                        .setCommittedOffset(offset)
+                        .setErrorCode(error.code())));
+    }
+
+    private Log log(String topic, int partition) {
+        return logs.getOrDefault(new TopicPartition(topic, partition), new Log(0, 0, 0));
+    }
+
+    private ListOffsetsResponse listOffsets(ListOffsetsRequest request) {
+        ListOffsetsResponseData response = new ListOffsetsResponseData();
+        for (ListOffsetsTopic topic : request.topics()) {
+            ListOffsetsTopicResponse found = new ListOffsetsTopicResponse().setName(topic.name());
+            for (ListOffsetsPartition wanted : topic.partitions()) {
+                Log log = log(topic.name(), wanted.partitionIndex());
+                found.partitions()
+                        .add(new ListOffsetsPartitionResponse()
+                                .setPartitionIndex(wanted.partitionIndex())
+                                .setErrorCode(topicError(topic.name()).code())
+                                .setOffset(
+                                        wanted.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP
+                                                ? log.end()
+                                                : log.start()));
+            }
+            response.topics().add(found);
+        }
+        return new ListOffsetsResponse(response);
+    }
+
+    private DescribeLogDirsResponse logDirs(int broker) {
+        DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
+        if (!mayDescribeCluster) {
+            return new DescribeLogDirsResponse(
+                    old ? response : response.setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code()));
+        }
+        DescribeLogDirsResult directory = new DescribeLogDirsResult().setLogDir("/data/" + broker);
+        if (!old) {
+            directory.setTotalBytes(DISK_BYTES).setUsableBytes(DISK_BYTES / 2);
+        }
+        for (TopicMetadata topic : metadata.current().topics()) {
+            directory
+                    .topics()
+                    .add(new DescribeLogDirsTopic()
+                            .setName(topic.name())
+                            .setPartitions(topic.partitions()
+                                    .filter(state -> state.replicas().contains(broker))
+                                    .map(state -> new DescribeLogDirsPartition()
+                                            .setPartitionIndex(state.partition())
+                                            .setPartitionSize(log(topic.name(), state.partition())
+                                                    .bytes()))
+                                    .toList()));
+        }
+        response.results().add(directory);
+        if (failedDisk.contains(broker)) {
+            response.results()
+                    .add(new DescribeLogDirsResult()
+                            .setLogDir("/failed")
+                            .setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()));
+        }
+        return new DescribeLogDirsResponse(response);
+    }
+
+    private MetadataResponse metadata(MetadataRequest request) {
+        MetadataResponseData response = new MetadataResponseData()
+                .setClusterAuthorizedOperations(mayDescribeCluster ? 1 << AclOperation.DESCRIBE.code() : 0);
+        nodes().forEach(node -> response.brokers()
+                .add(new MetadataResponseBroker()
+                        .setNodeId(node.id())
+                        .setHost(node.host())
+                        .setPort(node.port())));
+        for (TopicMetadata topic : request.isAllTopics() ? metadata.current().topics() : List.<TopicMetadata>of()) {
+            if (mayDescribeTopic.test(topic.name())) {
+                response.topics()
+                        .add(new MetadataResponseTopic()
+                                .setName(topic.name())
+                                .setTopicId(topic.id())
+                                .setPartitions(topic.partitions()
+                                        .map(state -> new MetadataResponsePartition()
+                                                .setPartitionIndex(state.partition())
+                                                .setLeaderId(state.leader())
+                                                .setReplicaNodes(state.replicas())
+                                                .setIsrNodes(state.isr()))
+                                        .toList()));
+            }
+        }
+        if (!request.isAllTopics()) {
+            request.topics()
+                    .forEach(topic -> response.topics()
+                            .add(new MetadataResponseTopic()
+                                    .setName(topic)
+                                    .setErrorCode(topicError(topic).code())));
+        }
+        return new MetadataResponse(response, request.version());
+    }
+
+    private List<Node> nodes() {
+        return metadata.current().aliveBrokers().stream()
+                .map(broker -> broker.node(FakeCluster.LISTENER.value()).orElseThrow())
+                .toList();
+    }
+
+    @Override
+    public boolean getsAnnouncements() {
+        return getsAnnouncements;
+    }
+
+    @Override
+    public CompletableFuture<Registered> registered() {
+        return CompletableFuture.completedFuture(
+                new Registered(nodes(), List.copyOf(metadata.current().topicNames())));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, String>> topicSettings(String topic) {
+        return CompletableFuture.completedFuture(settingsInZooKeeper.getOrDefault(topic, Map.of()));
+    }
+}

@@ -5,6 +5,7 @@ import io.regent.broker.api.config.LogbackLoggers;
 import io.regent.broker.api.controller.ControllerOnlyHandler;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.client.OutgoingSecurity;
+import io.regent.broker.cluster.AdvertisedAddressCheck;
 import io.regent.broker.cluster.BrokerIdentity;
 import io.regent.broker.cluster.BrokerMetrics;
 import io.regent.broker.cluster.ClusterConnection;
@@ -220,6 +221,7 @@ final class BrokerAssembly {
         Faults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
         registerAndServe(self, storage, server, listeners, controller, apis);
+        checkAdvertisedAddress(self, configuration.current(), server);
         startHealing(self, controller);
         startReporters(self, configuration, sensors);
         Runnable controlledShutdown = () -> handOverLeaders(self, replicas, shutdownChannel);
@@ -564,6 +566,19 @@ final class BrokerAssembly {
         controller.start();
         server.serve(config.hasBrokerRole() ? apis.router() : new ControllerOnlyHandler(apis.router(), controller));
         self.metrics().become(BrokerState.RUNNING);
+    }
+
+    private void checkAdvertisedAddress(Member self, BrokerConfig current, RequestServer server) {
+        for (OutgoingSecurity security :
+                Stream.of(self.outgoing(), self.control()).distinct().toList()) {
+            self.registration()
+                    .endpoint(security.listener().value())
+                    .ifPresent(advertised -> parts.keep(
+                                    "check of the address of " + advertised.listener(),
+                                    new AdvertisedAddressCheck(
+                                            current, self.id(), self.cluster().clusterId(), security))
+                            .start(advertised, server.boundPort(security.listener())));
+        }
     }
 
     private void startHealing(Member self, LocalControllerNode controller) {

@@ -33,7 +33,7 @@ class ThreadDeathTest {
             "(request-handler-|kafka-scheduler-|executor-|zookeeper-session-\\d+$"
                     + "|controller-timer|config-changes|controller-epoch-checks|group-metadata-loader|transaction-state-loader|policies"
                     + "|host-resolver|thread-watch|SensorExpiryThread|metrics-meter-tick|globalEventExecutor|CompletableFutureDelay"
-                    + "|replica-delayed-operations-|fetch-abandoned-check|fetch-converter-|ForkJoinPool|login-|log-recovery).*");
+                    + "|replica-delayed-operations-|fetch-abandoned-check|fetch-converter-|ForkJoinPool|login-|log-recovery|advertised-address-check).*");
 
     @TempDir
     Path dir;

@@ -37,6 +37,7 @@ import io.regent.broker.api.security.AclsHandler;
 import io.regent.broker.api.security.DelegationTokensHandler;
 import io.regent.broker.api.topic.AutoCreatedTopics;
 import io.regent.broker.api.topic.AutoTopicCreation;
+import io.regent.broker.api.topic.BrokerShortage;
 import io.regent.broker.api.topic.CreatePartitionsHandler;
 import io.regent.broker.api.topic.CreateTopicsHandler;
 import io.regent.broker.api.topic.DeleteTopicsHandler;
@@ -196,7 +197,10 @@ public final class BrokerApis implements AutoCloseable {
         GroupRequests groups = components.groups().requests();
         MetadataCache metadata = components.metadata();
         AutoTopicCreation creation = new AutoTopicCreation(
-                new AutoCreatedTopics(config, groups.topicConfigs()), controller, remote::createTopics);
+                new AutoCreatedTopics(config, groups.topicConfigs()),
+                controller,
+                remote::createTopics,
+                new BrokerShortage(config, metadata, BrokerShortage.START_GAP));
         new MetadataHandler(
                         identity.clusterId(),
                         metadata,

@@ -342,9 +342,9 @@ final class BrokerChannel {
         }
     }
 
-    /** Only the first of a series of failures is logged as a warning. */
+    /** Only the first of a series of failures is logged. A node that cannot reach itself has a warning of its own, with the cure. */
     private void connectLater(Endpoint at, String reason) {
-        Level level = failures == 0 ? Level.WARN : Level.DEBUG;
+        Level level = failures > 0 ? Level.DEBUG : isOwn() && !isRefused ? Level.INFO : Level.WARN;
         long delayMs = BACKOFF.backoff(failures++);
         LOG.atLevel(level)
                 .log(

@@ -197,7 +197,8 @@ final class QueryChannel {
 
     private void reconnectLater(String reason) {
         disconnect();
-        LOG.atLevel(reconnects == 0 ? Level.WARN : Level.DEBUG)
+        // A node that cannot reach itself has a warning of its own, with the cure.
+        LOG.atLevel(reconnects == 0 && brokerId != term.controllerId() ? Level.WARN : Level.DEBUG)
                 .log("[{}] a query to broker {} failed and will be retried: {}", term, brokerId, reason);
         awaitsReconnect = true;
         eventLoop.schedule(BrokerChannel.BACKOFF.backoff(reconnects++), () -> {

@@ -51,10 +51,13 @@ public final class AutoTopicCreation {
     private final AutoCreatedTopics specs;
     private final LocalController controller;
     private final Forwarder forwarder;
+    private final BrokerShortage shortage;
     /** Topics whose creation is in progress. Bounded, since each request to the controller times out. */
     private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
 
-    public AutoTopicCreation(AutoCreatedTopics specs, LocalController controller, Forwarder forwarder) {
+    public AutoTopicCreation(
+            AutoCreatedTopics specs, LocalController controller, Forwarder forwarder, BrokerShortage shortage) {
+        this.shortage = shortage;
         this.specs = specs;
         this.controller = controller;
         this.forwarder = forwarder;
@@ -116,16 +119,28 @@ public final class AutoTopicCreation {
                 });
     }
 
-    private static Errors errorOf(ControllerResponse.CreatedTopic created) {
+    private Errors errorOf(ControllerResponse.CreatedTopic created) {
         ErrorCode fault = created.outcome().error();
-        if (fault != ErrorCode.NONE && ControllerTypes.error(fault) != Errors.TOPIC_ALREADY_EXISTS) {
-            LOG.warn(
-                    "Could not create topic {}: {}",
-                    created.name(),
-                    created.outcome().message());
-            return ControllerTypes.error(fault);
-        }
+        return fault == ErrorCode.NONE || ControllerTypes.error(fault) == Errors.TOPIC_ALREADY_EXISTS
+                ? exists(created.name())
+                : refused(
+                        created.name(),
+                        ControllerTypes.error(fault),
+                        created.outcome().message());
+    }
+
+    private Errors exists(String topic) {
+        shortage.created(topic);
         return Errors.LEADER_NOT_AVAILABLE;
+    }
+
+    private Errors refused(String topic, Errors error, String message) {
+        if (error == Errors.INVALID_REPLICATION_FACTOR) {
+            shortage.refused(topic, message);
+        } else {
+            LOG.warn("Could not create topic {}: {} {}", topic, error, message);
+        }
+        return error;
     }
 
     /** With a timeout of 0 the controller responds as soon as the topics exist, without waiting for their leaders. */
@@ -152,10 +167,11 @@ public final class AutoTopicCreation {
                 .completeOnTimeout(Map.of(), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private static Errors errorOf(CreatableTopicResult created) {
+    private Errors errorOf(CreatableTopicResult created) {
         Errors error = Errors.forCode(created.errorCode());
         return switch (error) {
-            case NONE, TOPIC_ALREADY_EXISTS, REQUEST_TIMED_OUT, NOT_CONTROLLER -> Errors.LEADER_NOT_AVAILABLE;
+            case NONE, TOPIC_ALREADY_EXISTS -> exists(created.name());
+            case REQUEST_TIMED_OUT, NOT_CONTROLLER -> Errors.LEADER_NOT_AVAILABLE;
             case TOPIC_AUTHORIZATION_FAILED -> {
                 // The client has the right, so it must not get this error.
                 LOG.warn(
@@ -163,10 +179,7 @@ public final class AutoTopicCreation {
                         created.name());
                 yield Errors.LEADER_NOT_AVAILABLE;
             }
-            default -> {
-                LOG.warn("Could not create topic {}: {} {}", created.name(), error, created.errorMessage());
-                yield error;
-            }
+            default -> refused(created.name(), error, created.errorMessage());
         };
     }
 

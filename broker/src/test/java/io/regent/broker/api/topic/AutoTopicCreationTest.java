@@ -3,10 +3,14 @@ package io.regent.broker.api.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import ch.qos.logback.classic.Level;
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.CapturedLog;
 import io.regent.broker.api.controller.LocalController;
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.Event;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,15 +19,18 @@ import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResultCollection;
+import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
+import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.Test;
 
 /** When another node is the active controller, clients get the same errors as from that node. */
@@ -33,10 +40,15 @@ class AutoTopicCreationTest {
     private final AutoCreatedTopics specs = new AutoCreatedTopics(
             BrokerConfig.fromMap(new HashMap<>(Map.of("broker.id", "1", "zookeeper.connect", "127.0.0.1:1"))),
             new Properties());
-    private final AutoTopicCreation creation = new AutoTopicCreation(specs, new Elsewhere(), request -> {
-        forwarded.add(request.build());
-        return response;
-    });
+    private final MetadataCache metadata = new MetadataCache();
+    private final AutoTopicCreation creation = new AutoTopicCreation(
+            specs,
+            new Elsewhere(),
+            request -> {
+                forwarded.add(request.build());
+                return response;
+            },
+            new BrokerShortage(specs.config(), metadata, Duration.ZERO));
 
     @Test
     void aNewTopicHasNoLeaderYet() throws Exception {
@@ -87,6 +99,58 @@ class AutoTopicCreationTest {
                         tuple("min.insync.replicas", "2"),
                         tuple("segment.bytes", "104857600"),
                         tuple("unclean.leader.election.enable", "false"));
+    }
+
+    @Test
+    void aShortageOfBrokersIsLoggedOnceWithItsKey() throws Exception {
+        announceBrokers(1);
+        answer(Errors.INVALID_REPLICATION_FACTOR);
+        try (CapturedLog log = new CapturedLog("io.regent.broker.api.topic", Level.WARN)) {
+            for (int i = 0; i < 3; i++) {
+                assertThat(verdicts(creation.create(List.of("orders"))))
+                        .containsValue(Errors.INVALID_REPLICATION_FACTOR);
+            }
+            assertThat(log.lines()).singleElement().asString().contains("orders", "default.replication.factor");
+        }
+    }
+
+    @Test
+    void eachInternalTopicNamesItsOwnKeys() {
+        announceBrokers(1);
+        BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, Duration.ZERO);
+        try (CapturedLog log = new CapturedLog("io.regent.broker.api.topic", Level.WARN)) {
+            shortage.refused("__consumer_offsets", "");
+            shortage.refused("__transaction_state", "");
+            assertThat(log.lines())
+                    .satisfiesExactly(
+                            groups -> assertThat(groups)
+                                    .contains("offsets.topic.replication.factor is 3 and only 1 broker is live"),
+                            transactions -> assertThat(transactions)
+                                    .contains(
+                                            "transaction.state.log.replication.factor is 3",
+                                            "transaction.state.log.min.isr"));
+        }
+    }
+
+    @Test
+    void aShortageIsNotLoggedWhileBrokersStart() {
+        BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, Duration.ofMinutes(10));
+        try (CapturedLog log = new CapturedLog("io.regent.broker.api.topic", Level.WARN)) {
+            for (int brokers = 1; brokers < 3; brokers++) {
+                announceBrokers(brokers);
+                shortage.refused("__consumer_offsets", "");
+            }
+            announceBrokers(3);
+            assertThat(log.lines()).isEmpty();
+        }
+    }
+
+    private void announceBrokers(int count) {
+        List<UpdateMetadataBroker> brokers = IntStream.range(0, count)
+                .mapToObj(id -> new UpdateMetadataBroker().setId(id))
+                .toList();
+        var unused = metadata.update(
+                new UpdateMetadataRequest.Builder((short) 8, 0, 1, 1, List.of(), brokers, Map.of()).build());
     }
 
     private void answer(Errors error) {

@@ -5,22 +5,17 @@ import io.regent.broker.config.ConfigChecks;
 import io.regent.broker.config.ConfigWarnings;
 import io.regent.broker.config.ListenerKey;
 import io.regent.broker.config.LogDirList;
+import io.regent.broker.config.PropertiesFile;
 import io.regent.broker.config.SecurityChecks;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -72,36 +67,20 @@ public final class BrokerConfig extends AbstractConfig {
     }
 
     /**
-     * Reads a properties file, and applies {@code overrides} to it.
+     * Reads a properties file, which may be a pipe, and applies {@code overrides} to it. Logs what is probably not intended.
      *
      * @throws ConfigException with the file, or with each invalid key and the reason
      */
     public static BrokerConfig load(Path file, Map<String, String> overrides) {
-        Properties properties = new Properties();
-        try (InputStream in = Files.newInputStream(file)) {
-            properties.load(in);
-        } catch (NoSuchFileException e) {
-            throw new ConfigException("The configuration file " + file + " does not exist");
-        } catch (IOException | IllegalArgumentException e) {
-            throw new ConfigException("The configuration file " + file + " cannot be read: " + e.getMessage());
-        }
-        Map<String, String> merged = new HashMap<>();
-        properties.stringPropertyNames().forEach(key -> merged.put(key, properties.getProperty(key)));
-        merged.putAll(overrides);
+        PropertiesFile read = PropertiesFile.read(file, overrides);
+        BrokerConfig config;
         try {
-            return fromMap(merged);
+            config = fromMap(read.values());
         } catch (ConfigException invalid) {
-            throw withEncoding(invalid, merged.keySet(), file);
+            throw new ConfigException(read.withWarnings(invalid.getMessage()));
         }
-    }
-
-    /** A file in another encoding looks right in an editor, so the message has to say why its keys were not found. */
-    private static ConfigException withEncoding(ConfigException invalid, Set<String> keys, Path file) {
-        if (keys.stream().noneMatch(key -> key.contains("\0") || key.startsWith(ConfigWarnings.BYTE_ORDER_MARK))) {
-            return invalid;
-        }
-        return new ConfigException(invalid.getMessage() + " (" + file
-                + " is in UTF-16 or has a byte order mark; save it as ASCII or ISO 8859-1)");
+        read.warnings().forEach(LOG::warn);
+        return config;
     }
 
     /** As {@link #load}, from values in memory. */

@@ -183,7 +183,18 @@ class BrokerConfigTest {
         Path file = Files.writeString(
                 directory.resolve("saved"), "\ufeffzookeeper.connect=127.0.0.1:2181", Charset.forName(encoding));
         assertThatThrownBy(() -> BrokerConfig.load(file, Map.of()))
-                .hasMessageContaining("is in UTF-16 or has a byte order mark");
+                .hasMessageContaining(encoding.equals("UTF-8") ? "byte order mark" : "is in UTF-16");
+    }
+
+    @Test
+    void aSurpriseInTheFileIsLoggedAndReadAsByKafka() throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("saved"), "zookeeper.connect=127.0.0.1:2181\nlog.dirs=/a # fast");
+        assertThat(warningsOf(() ->
+                        assertThat(BrokerConfig.load(file, Map.of()).logDirs()).containsExactly(Path.of("/a # fast"))))
+                .singleElement()
+                .asString()
+                .startsWith(file + ", line 2: the value of log.dirs");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.regent.cli;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
+import io.regent.cli.common.InputFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -16,13 +17,14 @@ final class ServerFile {
     /**
      * The named file, or the default one in {@code conf} when {@code named} is null.
      *
-     * @throws CommandFailure when there is no such file
+     * @throws CommandFailure when there is no such file, or it is a directory
      */
     static Path locate(Path named, String inConf) {
         Path file = named == null ? Home.configuration(inConf) : named;
-        if (!Files.isRegularFile(file)) {
-            throw new CommandFailure("no such file: " + file);
+        if (Files.isRegularFile(file.resolve(inConf))) {
+            throw new CommandFailure(file + " is a directory; did you mean " + file.resolve(inConf) + "?");
         }
+        InputFile.require(file);
         return file;
     }
 }

@@ -18,7 +18,7 @@ final class ZooKeeperCommand implements Runnable {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "A ZooKeeper properties file (default: conf/zookeeper.properties).")
+            description = "A ZooKeeper properties file, or - for standard input (default: conf/zookeeper.properties).")
     private Path file;
 
     @Option(

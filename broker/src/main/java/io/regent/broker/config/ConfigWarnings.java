@@ -33,11 +33,8 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
  * <p>Apache Kafka refuses some of them. Regent only warns, since earlier releases accepted such files. Used once, by one thread.
  */
 public final class ConfigWarnings {
-    /** The bytes that some editors put at the start of a file in UTF-8, read as ISO 8859-1. */
-    public static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
-
     /** Such a line is read as a key, which must not be logged. */
-    private static final Pattern LINE_OF_PEM = Pattern.compile("(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{32,}");
+    static final Pattern LINE_OF_PEM = Pattern.compile("(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{32,}");
 
     private final BrokerConfig config;
     private final List<String> warnings = new ArrayList<>();
@@ -62,10 +59,7 @@ public final class ConfigWarnings {
                     .ifPresent(warnings::add);
         }
         ConfigKey definition = BrokerConfig.definitions().get(ListenerKey.baseOf(key));
-        if (key.startsWith(BYTE_ORDER_MARK)) {
-            warnings.add("The first line of the file (" + key.substring(BYTE_ORDER_MARK.length())
-                    + ") has no effect: save the file without a byte order mark");
-        } else if (LINE_OF_PEM.matcher(key).matches()) {
+        if (LINE_OF_PEM.matcher(key).matches()) {
             warnings.add(
                     "A line of the file looks like a part of a key or certificate: end all lines of a value but the last with a backslash");
         } else if (PluginClasses.isOfAuthorizer(key)) {

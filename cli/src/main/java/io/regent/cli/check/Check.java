@@ -9,6 +9,7 @@ import io.regent.broker.cluster.LocalControllerNode;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
+import io.regent.broker.config.PropertiesFile;
 import io.regent.broker.plugin.SecurityProviders;
 import io.regent.cli.common.Reads;
 import io.regent.controller.Controller;
@@ -92,16 +93,20 @@ final class Check {
      * @param progress gets a line for each step, and each second of a long one
      */
     static Report run(Path file, Map<String, String> overrides, Consumer<String> progress) {
+        List<Finding> findings = new ArrayList<>();
         Check check;
         try {
-            check = new Check(BrokerConfig.load(file, overrides), progress);
+            PropertiesFile read = PropertiesFile.read(file, overrides);
+            findings.addAll(NodeChecks.warnings(read.warnings()));
+            check = new Check(BrokerConfig.fromMap(read.values()), progress);
         } catch (KafkaException | StartupException | IllegalArgumentException e) {
-            List<Finding> findings = new ArrayList<>(NodeChecks.invalid(e));
+            findings.addAll(NodeChecks.invalid(e));
             findings.add(Findings.notChecked(
                     "this node's listeners, certificates and plug-ins, ZooKeeper and the cluster",
                     "the configuration is invalid"));
             return new Report(findings);
         }
+        check.findings.addAll(findings);
         return check.run();
     }
 

@@ -38,7 +38,11 @@ final class NodeChecks {
     }
 
     static List<Finding> warnings(BrokerConfig config) {
-        return ConfigWarnings.of(config).stream()
+        return warnings(ConfigWarnings.of(config));
+    }
+
+    static List<Finding> warnings(List<String> messages) {
+        return messages.stream()
                 .map(warning ->
                         Findings.ofMessage("config-warning", Level.WARNING, warning, "Correct or remove the setting."))
                 .toList();

@@ -11,7 +11,8 @@ public final class BrokerArguments {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "A properties file with Kafka's broker keys (default: conf/server.properties).")
+            description =
+                    "A properties file with Kafka's broker keys, or - for standard input (default: conf/server.properties).")
     private Path file;
 
     @Option(

@@ -1,9 +1,7 @@
 package io.regent.cli.common;
 
+import io.regent.broker.config.PropertiesFile;
 import io.regent.controller.zk.client.ZkSecurity;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -11,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,7 +24,6 @@ import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * How a command connects to a cluster: the keys of Kafka's clients, and the {@code zookeeper.*} keys of a broker.
@@ -57,16 +54,15 @@ public final class ClientSettings {
      * @throws CommandFailure naming the file and what is wrong with it
      */
     public static ClientSettings read(Path file) {
-        Properties properties = new Properties();
-        try (InputStream in = Files.newInputStream(file)) {
-            properties.load(in);
-        } catch (NoSuchFileException e) {
-            throw new CommandFailure("no such file: " + file, e);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new CommandFailure("cannot read " + file + ": " + e.getMessage(), e);
-        }
+        return read(file, warning -> {});
+    }
+
+    /** Likewise; {@code warnings} gets what is probably not intended, also before a failure. */
+    static ClientSettings read(Path file, Consumer<String> warnings) {
+        PropertiesFile read = InputFile.properties(file, Map.of());
+        read.warnings().forEach(warnings);
         try {
-            ClientSettings settings = of(Utils.propsToStringMap(properties));
+            ClientSettings settings = of(read.values());
             settings.checkJaasEntry(file);
             settings.newChannelBuilder().close();
             var unused = ZkSecurity.of(settings.keys);

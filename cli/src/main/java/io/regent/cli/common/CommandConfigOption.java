@@ -2,7 +2,9 @@ package io.regent.cli.common;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code --command-config}, for every command that connects to a broker or to ZooKeeper. Not thread-safe. */
 public final class CommandConfigOption {
@@ -14,16 +16,29 @@ public final class CommandConfigOption {
                     + " clients, and a broker's zookeeper.* keys.")
     private Path file;
 
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    /** Null until the file is read. */
+    private ClientSettings settings;
+
     public boolean isGiven() {
         return file != null;
     }
 
     /**
-     * The file's settings; empty without the option.
+     * The file's settings; empty without the option. The first call reads the file, which may be a pipe, and prints its warnings.
      *
      * @throws CommandFailure naming the file and what is wrong with it
      */
     public Optional<ClientSettings> read() {
-        return Optional.ofNullable(file).map(ClientSettings::read);
+        if (file != null && settings == null) {
+            settings = ClientSettings.read(
+                    file,
+                    warning -> command.commandLine()
+                            .getErr()
+                            .println(command.qualifiedName() + ": warning: " + Terminal.printable(warning)));
+        }
+        return Optional.ofNullable(settings);
     }
 }

@@ -1,11 +1,14 @@
 package io.regent.cli.node;
 
 import com.google.common.collect.Maps;
+import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.InputFile;
 import io.regent.controller.zk.server.ZkServerSecurity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,8 @@ import java.util.Properties;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The configuration of a ZooKeeper server, read by ZooKeeper's own parser: with the encoding that it uses, and with the file
@@ -22,17 +27,16 @@ import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
  * <p>Parsed once, by the thread that runs the server.
  */
 public final class ZooKeeperConfig extends QuorumPeerConfig {
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConfig.class);
+
     private static final List<String> DIRECTORIES = List.of("dataDir", "dataLogDir");
     private static final String ADMIN_SERVER = "admin.enableServer";
     /** The directory that a server creates in its dataDir. */
     private static final String SNAPSHOTS = "version-2";
 
-    /** The byte order mark of UTF-8, read as ISO 8859-1. */
-    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
-
     private final Optional<Path> file;
     private final Map<String, String> overrides;
-    private Properties read = new Properties();
+    private final Properties read = new Properties();
 
     private ZooKeeperConfig(Optional<Path> file, Map<String, String> overrides) {
         this.file = file;
@@ -51,17 +55,32 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
 
     /** @throws CommandFailure naming the error */
     public void parse() {
+        PropertiesFile saved = file.map(path -> InputFile.properties(path, overrides))
+                .orElseGet(() -> new PropertiesFile(overrides, List.of()));
+        read.putAll(saved.values());
         try {
-            if (file.isPresent()) {
-                parse(file.get().toAbsolutePath().toString());
-            } else {
-                parseProperties(new Properties());
-            }
+            parseValues();
         } catch (IOException | ConfigException | IllegalArgumentException e) {
-            throw new CommandFailure("invalid ZooKeeper configuration: " + reason(e), e);
+            throw new CommandFailure(saved.withWarnings("invalid ZooKeeper configuration: " + reason(e)), e);
+        }
+        saved.warnings().forEach(LOG::warn);
+    }
+
+    private void parseValues() throws IOException, ConfigException {
+        if (file.filter(path -> !PropertiesFile.isStandardInput(path) && Files.isRegularFile(path))
+                .isPresent()) {
+            parse(file.get().toAbsolutePath().toString());
+        } else if (file.isPresent()
+                && (read.containsKey("dynamicConfigFile")
+                        || Boolean.parseBoolean(
+                                read.getProperty("reconfigEnabled", "").trim()))) {
+            throw new ConfigException(
+                    "with dynamicConfigFile or reconfigEnabled ZooKeeper rewrites the file, so it cannot be a pipe");
+        } else {
+            parseProperties(read);
         }
         if (getClientPortAddress() == null && getSecureClientPortAddress() == null) {
-            throw new CommandFailure("invalid ZooKeeper configuration: clientPort is not set, nor is secureClientPort");
+            throw new ConfigException("clientPort is not set, nor is secureClientPort");
         }
     }
 
@@ -84,25 +103,25 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
         }
     }
 
-    /** Called by ZooKeeper's parser with what the file holds. */
+    /** Called by ZooKeeper's parser with what the file holds, which {@link #parse()} has read already. */
     @Override
-    public void parseProperties(Properties properties) throws IOException, ConfigException {
-        properties.putIfAbsent(ADMIN_SERVER, "false");
+    public void parseProperties(Properties ofFile) throws IOException, ConfigException {
+        read.putIfAbsent(ADMIN_SERVER, "false");
         for (String key : DIRECTORIES) {
-            properties.computeIfPresent(key, (same, dir) -> inUse(dir.toString().trim()));
+            if (!overrides.containsKey(key)) {
+                read.computeIfPresent(key, (same, dir) -> inUse(dir.toString().trim()));
+            }
         }
-        overrides.forEach(properties::setProperty);
-        read = properties;
         for (String key : DIRECTORIES) {
             // ZooKeeper's parser fails on these without naming the key.
-            if (properties.containsKey(key)
-                    && new File(properties.getProperty(key).trim()).getPath().matches("[^/]?")) {
+            if (read.containsKey(key)
+                    && new File(read.getProperty(key).trim()).getPath().matches("[^/]?")) {
                 throw new ConfigException(
                         key + " is empty or too short: use an absolute path, or one that begins with ./");
             }
         }
         // ZooKeeper's parser turns each key that it does not know into a system property, which JMX shows.
-        Properties withoutLogins = (Properties) properties.clone();
+        Properties withoutLogins = (Properties) read.clone();
         withoutLogins.remove(ZkServerSecurity.JAAS_CONFIG);
         super.parseProperties(withoutLogins);
     }
@@ -118,10 +137,6 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
 
     private String reason(Exception e) {
         String message = ZooKeeperNode.messageOf(e);
-        if (read.stringPropertyNames().stream()
-                .anyMatch(key -> key.contains("\0") || key.startsWith(BYTE_ORDER_MARK))) {
-            return message + " (the file is in UTF-16 or has a byte order mark; save it as ASCII or ISO 8859-1)";
-        }
         return isAboutANumber(e) ? keyThatIsNoNumber(message) : message;
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.SavedText;
 import io.regent.cli.common.Terminal;
 import java.io.CharArrayWriter;
 import java.io.FileInputStream;

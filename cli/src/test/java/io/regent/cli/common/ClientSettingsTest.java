@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +35,14 @@ class ClientSettingsTest {
         assertThat(settings.zooKeeper().hasLogin()).isTrue();
         assertThat(settings.description()).contains("secured by SASL_PLAINTEXT with PLAIN");
         assertThat(settings.toString()).doesNotContain("hunter2");
+    }
+
+    @Test
+    void aSurpriseInTheFileIsAWarning() throws IOException {
+        List<String> warnings = new ArrayList<>();
+        Path file = Files.writeString(directory.resolve("client.properties"), "client.id=me # mine");
+        assertThat(ClientSettings.read(file, warnings::add).kafka()).containsEntry("client.id", "me # mine");
+        assertThat(warnings).singleElement().asString().contains("line 1: the value of client.id includes the comment");
     }
 
     @Test

@@ -75,6 +75,25 @@ class ZooKeeperConfigTest {
     }
 
     @Test
+    void aPipeIsReadOnce() throws Exception {
+        Path pipe = directory.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        Process writer = new ProcessBuilder("sh", "-c", "echo clientPort=2999 >\"$0\"", pipe.toString()).start();
+        ZooKeeperConfig config = parsed(pipe, Map.of("dataDir", directory.toString()));
+        assertThat(config.getClientPortAddress().getPort()).isEqualTo(2999);
+        assertThat(writer.waitFor()).isZero();
+    }
+
+    @Test
+    void aRefusalComesWithTheSurprisesOfTheFile() throws IOException {
+        Path file = file("zoo.cfg", "dataDir=" + directory + "\nclientPort=2181 # usual\n", StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> parsed(file, Map.of()))
+                .hasMessageContainingAll(
+                        "clientPort is not a number", "line 2: the value of clientPort includes the comment");
+    }
+
+    @Test
     void aServerFindsTheDataThatItHasUnderANameInUtf8() throws IOException {
         Path data = directory.resolve("d\u00e4ta");
         Files.createDirectories(data.resolve("version-2"));

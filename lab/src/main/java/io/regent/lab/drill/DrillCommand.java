@@ -5,6 +5,7 @@ import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Mistakes;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.load.Workload;
@@ -25,6 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,6 +69,11 @@ public final class DrillCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Run the drill described in this file: one line per fault, plus lines with options.")
     private Path planFile;
+
+    @Option(
+            names = "--check",
+            description = "Only check the options and the drill file, and list the faults; start nothing.")
+    private boolean checkOnly;
 
     @Option(
             names = "--failing-disks",
@@ -142,16 +151,28 @@ public final class DrillCommand implements Callable<Integer> {
     public Integer call() {
         Invocation invocation =
                 Invocation.of(spec.commandLine().getParseResult().originalArgs());
+        Predicate<String> isTyped = spec.commandLine().getParseResult()::hasMatchedOption;
         Optional<DrillFile> file = Optional.ofNullable(planFile).map(DrillFile::read);
         file.ifPresent(this::takeOptions);
-        DrillPlan plan = options.plan(kills, file);
-        check(plan);
-        files.check();
-        if (failingDisks) {
-            plan = plan.withFailingDisks();
+        DrillPlan plan;
+        Optional<ClusterShape> shape;
+        try {
+            DrillPlan asGiven = options.plan(kills, file);
+            plan = failingDisks ? asGiven.withFailingDisks() : asGiven;
+            check(plan);
+            files.check();
+            shape = ownShape(plan);
+        } catch (CommandFailure e) {
+            throw file.map(read -> read.withLine(e, isTyped)).orElse(e);
+        } catch (ConfigException e) {
+            throw file.flatMap(read -> read.withLineOfSetting(e)).orElseThrow(() -> e);
         }
         PrintWriter out = spec.commandLine().getOut();
-        Optional<ClusterShape> shape = ownShape(plan);
+        if (checkOnly) {
+            var unused = commandConfig.read();
+            out.println("The drill is valid, and was not run. Its faults: " + plan.summary());
+            return 0;
+        }
         Workload workload = options.workload();
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
@@ -170,22 +191,41 @@ public final class DrillCommand implements Callable<Integer> {
     private void takeOptions(DrillFile file) {
         CommandLine commandLine = spec.commandLine();
         requireNoneOf(FAULT, commandLine.getParseResult(), "cannot be used with --plan: the file defines the faults");
-        checkOptions(file, planFile);
+        checkWords(file);
         List<String> typed = commandLine.getParseResult().originalArgs();
         List<String> arguments = new ArrayList<>(file.options());
         arguments.addAll(typed.subList(typed.indexOf(spec.name()) + 1, typed.size()));
         var unused = commandLine.setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
     }
 
-    /** @throws CommandFailure naming the wrong option and the file */
-    static void checkOptions(DrillFile file, Path name) {
+    /** @throws CommandFailure with each line that the parser refuses */
+    static void checkWords(DrillFile file) {
+        List<String> accepted = new ArrayList<>();
+        file.checkEach(line -> {
+            if (line.hasOnlyOptions()) {
+                // With the lines before it, since most options may be given only once.
+                checkOptions(
+                        Stream.concat(accepted.stream(), line.words().stream()).toArray(String[]::new));
+                accepted.addAll(line.words());
+            } else {
+                var unused = PlannedFault.of(line.words());
+            }
+        });
+    }
+
+    private static void checkOptions(String[] ofFile) {
         try {
-            ParseResult parsed =
-                    new CommandLine(new DrillCommand()).parseArgs(file.options().toArray(String[]::new));
-            requireNoneOf(FAULT, parsed, "belongs to one fault, but " + name + " has it on a line without a fault");
-            requireNoneOf(List.of("--plan"), parsed, "cannot be used inside a drill file: " + name);
+            ParseResult parsed = new CommandLine(new DrillCommand())
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .parseArgs(ofFile);
+            requireNoneOf(
+                    List.of("--fault"),
+                    parsed,
+                    "is not needed in a drill file; begin the line with the fault, such as kill");
+            requireNoneOf(List.of("--kills"), parsed, "belongs to one fault; put it on that fault's line");
+            requireNoneOf(List.of("--plan", "--check"), parsed, "cannot be used inside a drill file");
         } catch (ParameterException e) {
-            throw new CommandFailure("in " + name + ": " + e.getMessage(), e);
+            throw new CommandFailure(Mistakes.describe(e), e);
         }
     }
 

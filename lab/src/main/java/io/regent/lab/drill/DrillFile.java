@@ -1,14 +1,24 @@
 package io.regent.lab.drill;
 
+import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.CommandFailure;
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.regent.cli.common.SavedText;
+import io.regent.cli.common.Terminal;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigException;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * A drill described in a file: one line per fault, in sequence, and lines with options for the whole drill. The syntax is
@@ -16,50 +26,140 @@ import java.util.regex.Pattern;
  *
  * <p>Immutable; any thread.
  *
- * @param options of the lines that begin with an option
- * @param faults the words of each other line: a fault and its own options
+ * @param name for messages
+ * @param lines without blank ones and comments
  */
-record DrillFile(List<String> options, List<List<String>> faults) {
-    private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|\\S+");
+record DrillFile(String name, List<DrillLine> lines) {
 
-    /** @throws CommandFailure when the file cannot be read or has no fault */
+    /** More mistakes mean that this is no drill file. */
+    private static final int MAX_MISTAKES = 10;
+
+    private static final Pattern OPTION = Pattern.compile("--[a-z-]+");
+
+    /** @throws CommandFailure when the file cannot be read */
     static DrillFile read(Path file) {
-        try {
-            return parse(Files.readAllLines(file), file.toString());
-        } catch (NoSuchFileException e) {
-            throw new CommandFailure("no such file: " + file, e);
-        } catch (CharacterCodingException e) {
-            throw new CommandFailure(file + " is not UTF-8 text", e);
-        } catch (IOException e) {
-            throw new CommandFailure("cannot read " + file + ": " + e.getMessage(), e);
-        }
+        return parse(SavedText.lines(file), PropertiesFile.nameOf(file));
     }
 
-    static DrillFile parse(List<String> lines, String name) {
-        List<String> options = new ArrayList<>();
-        List<List<String>> faults = new ArrayList<>();
-        for (String line : lines) {
-            List<String> words = words(line.strip());
-            if (words.isEmpty() || words.get(0).startsWith("#")) {
-                continue;
-            }
-            if (words.get(0).startsWith("-")) {
-                options.addAll(words);
-            } else {
-                faults.add(words);
+    static DrillFile parse(List<String> text, String name) {
+        CommandSpec drill = CommandSpec.forAnnotatedObject(new DrillCommand());
+        Predicate<String> takesValue = word -> {
+            OptionSpec option = drill.optionsMap().get(word);
+            return option != null && option.arity().min() > 0;
+        };
+        List<DrillLine> lines = new ArrayList<>();
+        for (int number = 1; number <= text.size(); number++) {
+            try {
+                lines.add(DrillLine.parse(number, text.get(number - 1), takesValue));
+            } catch (CommandFailure e) {
+                throw new CommandFailure(placed(name, number, e.getMessage()), e);
             }
         }
-        if (faults.isEmpty()) {
+        return new DrillFile(
+                name, lines.stream().filter(line -> !line.words().isEmpty()).toList());
+    }
+
+    /** The words of the lines that begin with an option. */
+    List<String> options() {
+        return lines.stream()
+                .filter(DrillLine::hasOnlyOptions)
+                .flatMap(line -> line.words().stream())
+                .toList();
+    }
+
+    /**
+     * @param common the options for all faults
+     * @throws CommandFailure with each wrong line, or if there is no fault
+     */
+    List<Step> steps(FaultOptions common) {
+        List<Step> steps = new ArrayList<>();
+        checkEach(line -> {
+            if (!line.hasOnlyOptions()) {
+                steps.add(PlannedFault.parse(line.words(), common));
+            }
+        });
+        if (steps.isEmpty()) {
             throw new CommandFailure(name + " has no fault; add a line such as: kill --victim leader");
         }
-        return new DrillFile(List.copyOf(options), List.copyOf(faults));
+        return List.copyOf(steps);
     }
 
-    private static List<String> words(String line) {
-        return WORD.matcher(line)
+    /**
+     * Gives each line to the check, in sequence.
+     *
+     * @throws CommandFailure with a line for each failure of the check
+     */
+    void checkEach(Consumer<DrillLine> check) {
+        Set<String> mistakes = new LinkedHashSet<>();
+        for (int i = 0; i < lines.size() && mistakes.size() < MAX_MISTAKES; i++) {
+            DrillLine line = lines.get(i);
+            try {
+                check.accept(line);
+            } catch (CommandFailure e) {
+                // A fault fails for a wrong default too.
+                List<DrillLine> suspects = Stream.concat(
+                                Stream.of(line), lines.stream().filter(DrillLine::hasOnlyOptions))
+                        .toList();
+                DrillLine wrong = line.hasOnlyOptions()
+                        ? line
+                        : lineOf(e.getMessage(), suspects).orElse(line);
+                mistakes.add(placed(name, wrong.number(), e.getMessage()));
+            }
+        }
+        if (!mistakes.isEmpty()) {
+            throw new CommandFailure(
+                    mistakes.size() == 1
+                            ? mistakes.iterator().next()
+                            : mistakes.size() + " problems:\n  " + String.join("\n  ", mistakes));
+        }
+    }
+
+    /**
+     * A failure of the whole drill's checks, with the line of the option that it begins with, if the file has set that.
+     *
+     * @param isTyped whether an option is on the command line, which takes precedence
+     */
+    CommandFailure withLine(CommandFailure failure, Predicate<String> isTyped) {
+        String message = failure.getMessage();
+        return firstOption(message)
+                .filter(isTyped.negate())
+                .flatMap(option -> lineOf(message, lines))
+                .map(line -> new CommandFailure(placed(name, line.number(), message), failure))
+                .orElse(failure);
+    }
+
+    /** A refusal of the brokers' settings, with the first line that has a key and a value that it names; empty if none has. */
+    Optional<CommandFailure> withLineOfSetting(ConfigException refusal) {
+        String message = refusal.getMessage();
+        return lines.stream()
+                .filter(line -> line.words().stream()
+                        .map(word -> word.replaceFirst("^--override=", "").split("=", 2))
+                        .anyMatch(setting ->
+                                setting.length == 2 && message.contains(setting[0]) && message.contains(setting[1])))
+                .findFirst()
+                .map(line -> new CommandFailure(placed(name, line.number(), "") + message, refusal));
+    }
+
+    /** The first of these lines with the message's first option; if possible one whose value the message names too. */
+    private static Optional<DrillLine> lineOf(String message, List<DrillLine> suspects) {
+        return firstOption(message)
+                .flatMap(option -> suspects.stream()
+                        .filter(line -> line.valueOf(option).isPresent())
+                        .min(Comparator.comparing(line -> {
+                            String value = line.valueOf(option).orElseThrow();
+                            return !message.endsWith(" " + value) && !message.contains(option + " " + value + " ");
+                        })));
+    }
+
+    private static Optional<String> firstOption(String message) {
+        return OPTION.matcher(message)
                 .results()
-                .map(word ->
-                        word.group(1) != null ? word.group(1) : word.group(2) != null ? word.group(2) : word.group())
-                .toList();
+                .findFirst()
+                .map(MatchResult::group)
+                .filter(message::startsWith);
+    }
+
+    private static String placed(String name, int number, String message) {
+        return Terminal.printable(name + ", line " + number + ": " + message);
     }
 }

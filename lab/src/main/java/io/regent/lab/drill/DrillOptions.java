@@ -100,11 +100,8 @@ final class DrillOptions {
      */
     DrillPlan plan(Integer kills, Optional<DrillFile> file) {
         requireWithin("--patience", patience, Duration.ofMillis(1), FaultOptions.MAX_TIME);
-        List<Step> steps = file.isEmpty()
-                ? List.of(fault.step(kills, fault))
-                : file.get().faults().stream()
-                        .map(words -> PlannedFault.parse(words, fault))
-                        .toList();
+        List<Step> steps =
+                file.isEmpty() ? List.of(fault.step(kills, fault)) : file.get().steps(fault);
         return new DrillPlan(steps, patience.toMillis());
     }
 

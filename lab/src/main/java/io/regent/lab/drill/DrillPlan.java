@@ -1,6 +1,7 @@
 package io.regent.lab.drill;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * What a drill does to its cluster.
@@ -12,5 +13,12 @@ public record DrillPlan(List<Step> steps, long timeoutMs) {
     /** Before each fourth round of each step, the first one included, one of the victim's log directories fails. */
     DrillPlan withFailingDisks() {
         return new DrillPlan(steps.stream().map(Step::withFailingDisks).toList(), timeoutMs);
+    }
+
+    /** Such as "kill (3 times), stop". */
+    String summary() {
+        return steps.stream()
+                .map(step -> step.fault().name() + (step.rounds() == 1 ? "" : " (" + step.rounds() + " times)"))
+                .collect(Collectors.joining(", "));
     }
 }

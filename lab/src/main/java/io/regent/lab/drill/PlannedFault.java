@@ -1,11 +1,16 @@
 package io.regent.lab.drill;
 
 import io.regent.cli.common.CommandFailure;
-import java.util.ArrayList;
+import io.regent.cli.common.Mistakes;
+import io.regent.lab.drill.fault.Fault;
+import io.regent.lab.drill.fault.Faults;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -21,17 +26,41 @@ final class PlannedFault {
     /**
      * @param words the fault, and its options
      * @param common the options for all faults of the file
-     * @throws CommandFailure naming the line that is wrong
+     * @throws CommandFailure naming what is wrong
      */
     static Step parse(List<String> words, FaultOptions common) {
-        List<String> arguments = new ArrayList<>(words);
-        arguments.add(0, "--fault");
+        PlannedFault line = of(words);
+        return line.options.step(line.rounds, common);
+    }
+
+    /**
+     * Checks only what does not depend on other lines.
+     *
+     * @throws CommandFailure naming what is wrong
+     */
+    static PlannedFault of(List<String> words) {
+        List<String> faults = Faults.all().stream().map(Fault::name).toList();
+        if (!faults.contains(words.getFirst())) {
+            throw new CommandFailure(Mistakes.notOneOf("the fault", faults, words.getFirst()));
+        }
         PlannedFault line = new PlannedFault();
+        CommandLine parser = new CommandLine(line);
         try {
-            var unused = new CommandLine(line).parseArgs(arguments.toArray(String[]::new));
-            return line.options.step(line.rounds, common);
-        } catch (ParameterException | CommandFailure e) {
-            throw new CommandFailure("in the line \"" + String.join(" ", words) + "\": " + e.getMessage(), e);
+            var unused = parser.parseArgs(
+                    Stream.concat(Stream.of("--fault"), words.stream()).toArray(String[]::new));
+            return line;
+        } catch (ParameterException e) {
+            Set<String> ofDrill = CommandSpec.forAnnotatedObject(new DrillCommand())
+                    .optionsMap()
+                    .keySet();
+            throw new CommandFailure(
+                    parser.getUnmatchedArguments().stream()
+                            .findFirst()
+                            .map(word -> word.split("=", 2)[0])
+                            .filter(ofDrill::contains)
+                            .map(option -> option + " applies to the whole drill; put it on a line without a fault")
+                            .orElseGet(() -> Mistakes.describe(e)),
+                    e);
         }
     }
 }

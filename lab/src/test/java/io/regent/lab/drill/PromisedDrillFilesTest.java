@@ -34,7 +34,7 @@ class PromisedDrillFilesTest {
 
     static List<String> planOf(Path path) {
         DrillFile file = DrillFile.read(path);
-        DrillCommand.checkOptions(file, path);
+        DrillCommand.checkWords(file);
         CommandLine command = new CommandLine(new DrillCommand());
         List<String> lines = new ArrayList<>();
         for (OptionSpec option :

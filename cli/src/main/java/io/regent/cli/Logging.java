@@ -4,6 +4,7 @@ import io.regent.cli.common.Home;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
 /**
  * Sets the log level: INFO for servers, and no log for other commands, which print what the user needs.
@@ -19,11 +20,15 @@ final class Logging {
     /** The JIT warm-up runs a server's code, logging included. */
     private static final Set<String> SERVERS = Set.of("zookeeper", "broker", "warm-up");
 
+    /** These are run often and briefly, and do not start Logback only to have it print nothing. */
+    private static final Set<String> CLIENTS = Set.of("topic", "produce", "consume", "group", "health");
+
     private Logging() {}
 
     static void configure(String[] arguments) {
         Path file = Home.configuration("logback.xml");
-        if (System.getProperty(CONFIGURATION) == null && Files.exists(file)) {
+        boolean isConfiguredByUser = System.getProperty(CONFIGURATION) != null;
+        if (!isConfiguredByUser && Files.exists(file)) {
             System.setProperty(CONFIGURATION, file.toString());
         }
         boolean server = arguments.length > 0 && SERVERS.contains(arguments[0]);
@@ -31,6 +36,13 @@ final class Logging {
         setDefault(LEVEL, level);
         // At INFO the libraries print their whole environment and configuration.
         setDefault(LIBRARIES_LEVEL, server && level.equals(SERVER_LEVEL) ? "WARN" : level);
+        if (arguments.length > 0
+                && CLIENTS.contains(arguments[0])
+                && !isConfiguredByUser
+                && System.getProperty(LEVEL).equals("OFF")) {
+            setDefault("slf4j.provider", NOP_FallbackServiceProvider.class.getName());
+            setDefault("slf4j.internal.verbosity", "WARN");
+        }
     }
 
     private static void setDefault(String property, String value) {

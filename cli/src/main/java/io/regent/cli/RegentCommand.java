@@ -1,6 +1,11 @@
 package io.regent.cli;
 
 import io.regent.cli.check.CheckCommand;
+import io.regent.cli.client.ConsumeCommand;
+import io.regent.cli.client.GroupCommand;
+import io.regent.cli.client.HealthCommand;
+import io.regent.cli.client.ProduceCommand;
+import io.regent.cli.client.TopicCommand;
 import io.regent.cli.cluster.ClusterCommand;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
@@ -22,8 +27,22 @@ import picocli.CommandLine.Spec;
         description = "A Kafka-compatible broker cluster with a ZooKeeper-elected controller.",
         versionProvider = RegentCommand.Version.class)
 final class RegentCommand implements Callable<Integer> {
-    private static final Map<String, Supplier<Object>> SERVERS =
-            Map.of("zookeeper", ZooKeeperCommand::new, "broker", BrokerCommand::new);
+    /** The commands whose start-up time matters. */
+    private static final Map<String, Supplier<Object>> LOADED_ALONE = Map.of(
+            "zookeeper",
+            ZooKeeperCommand::new,
+            "broker",
+            BrokerCommand::new,
+            "topic",
+            TopicCommand::new,
+            "produce",
+            ProduceCommand::new,
+            "consume",
+            ConsumeCommand::new,
+            "group",
+            GroupCommand::new,
+            "health",
+            HealthCommand::new);
 
     @Spec
     private CommandSpec spec;
@@ -43,6 +62,11 @@ final class RegentCommand implements Callable<Integer> {
                 new BrokerCommand(),
                 new CheckCommand(),
                 new ClusterCommand(),
+                new TopicCommand(),
+                new ProduceCommand(),
+                new ConsumeCommand(),
+                new GroupCommand(),
+                new HealthCommand(),
                 new ReplicasCommand(),
                 new MaintenanceCommand()));
         all.addAll(LabJar.commands());
@@ -51,12 +75,12 @@ final class RegentCommand implements Callable<Integer> {
     }
 
     /**
-     * The commands that these arguments can refer to. For a server only its own: picocli reads each command by reflection, which
+     * The commands that these arguments can refer to. For a server or a client only its own: picocli reads each command by reflection, which
      * would delay the start.
      */
     static List<Object> subcommands(String[] words) {
-        Supplier<Object> server = words.length == 0 ? null : SERVERS.get(words[0]);
-        return server == null ? subcommands() : List.of(server.get());
+        Supplier<Object> alone = words.length == 0 ? null : LOADED_ALONE.get(words[0]);
+        return alone == null ? subcommands() : List.of(alone.get());
     }
 
     /** Reads the version from the jar, where the build has written it with its commit. */

@@ -21,6 +21,7 @@ class LayersTest {
                         "io.regent.cli.operations",
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
+                        "io.regent.cli.client",
                         "io.regent.cli")
                 .check(classes);
     }

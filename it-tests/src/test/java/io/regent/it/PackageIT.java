@@ -2,12 +2,9 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.common.Home;
 import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.RegentJvm;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,40 +21,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** The package runs where there are a Java runtime and a few POSIX tools, and writes nothing beside itself. */
 class PackageIT {
 
-    private static final List<String> TOOLS = List.of("sh", "cat", "cksum", "dirname", "readlink", "sed", "tr");
-
     /** As every JVM that SIGTERM ends. */
     private static final int ENDED_BY_SIGTERM = 143;
 
     @TempDir
     private static Path directory;
 
+    private static UnpackedPackage installed;
     private static Path regent;
     private static List<String> unpacked;
 
     @BeforeAll
     static void unpack() throws Exception {
-        Path packages = Home.directory().resolve("dist/target");
-        Path home = Files.createDirectory(directory.resolve("read only"));
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(packages, "regent-*.tar.gz")) {
-            Path file = found.iterator().next();
-            PeerProcess.run(List.of("tar", "xzf", file.toString(), "--strip-components=1", "-C", home.toString()), "")
-                    .succeeded();
-        }
+        installed = UnpackedPackage.in(directory, "read only");
+        Path home = installed.home();
         PeerProcess.run(List.of("chmod", "-R", "a-w", home.toString()), "").succeeded();
         regent = home.resolve("bin/regent");
         unpacked = files();
-
-        Path path = Files.createDirectory(directory.resolve("path"));
-        for (String tool : TOOLS) {
-            Path installed = Stream.of("/usr/bin", "/bin")
-                    .map(each -> Path.of(each, tool))
-                    .filter(Files::isExecutable)
-                    .findFirst()
-                    .orElseThrow();
-            Files.createSymbolicLink(path.resolve(tool), installed);
-        }
-        Files.createSymbolicLink(path.resolve("java"), Path.of(RegentJvm.currentJava()));
     }
 
     /** The tests may run as root, who can write everywhere; so the files are compared as well. */
@@ -121,10 +101,6 @@ class PackageIT {
     private static Process start(Path output, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(regent.toString()));
         command.addAll(List.of(arguments));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", directory.resolve("path").toString());
-        return builder.start();
+        return installed.process(command, output).start();
     }
 }

@@ -3,6 +3,7 @@ package io.regent.cli.cluster;
 import io.regent.broker.security.local.LocalSecurity;
 import io.regent.broker.security.local.PrivateFiles;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -94,6 +95,6 @@ record ClientFiles(Path directory) {
     }
 
     private static String quoted(Path file) {
-        return ClusterOptions.quoted(file.toString());
+        return Shell.quoted(file.toString());
     }
 }

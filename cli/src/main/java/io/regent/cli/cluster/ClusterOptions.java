@@ -2,7 +2,7 @@ package io.regent.cli.cluster;
 
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Home;
+import io.regent.cli.common.Shell;
 import io.regent.cli.node.RegentLauncher;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,12 +66,11 @@ final class ClusterOptions {
 
     /** The command line of a subcommand for the same cluster, to suggest to the user. */
     String asTyped(String subcommand) {
-        return quoted(Home.command()) + " cluster " + subcommand
-                + (directory == null ? "" : " --dir " + quoted(directory.toString()));
+        return suggest("cluster " + subcommand);
     }
 
-    /** The word as a shell needs it. */
-    static String quoted(String word) {
-        return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    /** The command line of any command that takes {@code --dir}, for the same cluster. */
+    String suggest(String words) {
+        return Shell.regent(words + (directory == null ? "" : " --dir " + Shell.quoted(directory.toString())));
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.cli.cluster;
 
+import io.regent.cli.common.TextTable;
 import io.regent.cli.node.ProcessState;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,21 +33,22 @@ final class ClusterTable {
     /**
      * The commands to try next.
      *
-     * @param asTyped gives the command line of a subcommand
+     * @param suggest gives the command line of a command for this cluster
      */
-    List<String> nextSteps(UnaryOperator<String> asTyped) {
-        List<String> lines = new ArrayList<>();
-        if (cluster.files().isSecured()) {
-            lines.addAll(new ClientFiles(cluster.files().securityDirectory()).usage(cluster.bootstrap()));
-            lines.add("Try next:");
-        } else {
-            lines.addAll(List.of("Try next:", "  kcat -b " + cluster.bootstrap() + " -L"));
-        }
-        lines.addAll(List.of(
-                "  " + asTyped.apply("kill") + " controller      # then: " + asTyped.apply("status"),
-                "  " + asTyped.apply("start") + " 1              # restart a killed broker",
-                "  " + asTyped.apply("kill") + " leader-of orders-0 --signal STOP",
-                "  " + asTyped.apply("down") + "                 # or down --purge, to delete its data"));
+    List<String> nextSteps(UnaryOperator<String> suggest) {
+        List<String> lines = new ArrayList<>(
+                cluster.files().isSecured()
+                        ? new ClientFiles(cluster.files().securityDirectory()).usage(cluster.bootstrap())
+                        : List.of("Kafka's clients connect with bootstrap.servers=" + cluster.bootstrap(), ""));
+        TextTable steps = new TextTable(suggest.apply("topic create demo --if-not-exists"), "")
+                .row("echo hello | " + suggest.apply("produce demo"), "")
+                .row(suggest.apply("consume demo --exit-at-end"), "")
+                .row(suggest.apply("cluster kill controller"), "# kill -9")
+                .row(suggest.apply("cluster status"), "# shows who has taken over")
+                .row(suggest.apply("cluster up"), "# starts the killed broker again")
+                .row(suggest.apply("cluster down"), "# with --purge, deletes the data too");
+        lines.add("Try next:");
+        steps.lines().forEach(step -> lines.add("  " + step));
         return lines;
     }
 }

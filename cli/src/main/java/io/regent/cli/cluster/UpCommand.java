@@ -82,7 +82,7 @@ final class UpCommand implements Runnable {
             ClusterStatus.read(cluster).lines().forEach(out::println);
             out.println();
             table.pages().forEach(out::println);
-            table.nextSteps(options::asTyped).forEach(out::println);
+            table.nextSteps(options::suggest).forEach(out::println);
         }
     }
 

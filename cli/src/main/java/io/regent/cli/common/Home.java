@@ -15,6 +15,8 @@ public final class Home {
     private static final String HOME = "regent.home";
     private static final String COMMAND = "regent.command";
     private static final String TERMINAL = "regent.terminal";
+    private static final String INPUT_TERMINAL = "regent.stdin.terminal";
+    private static final String OUTPUT_TERMINAL = "regent.stdout.terminal";
 
     private Home() {}
 
@@ -46,5 +48,15 @@ public final class Home {
     /** Whether standard output is a terminal that understands ANSI sequences. */
     public static boolean onTerminal() {
         return Boolean.getBoolean(TERMINAL);
+    }
+
+    /** Whether standard input is a terminal. Known to {@code produce} only. */
+    public static boolean readsFromTerminal() {
+        return Boolean.getBoolean(INPUT_TERMINAL);
+    }
+
+    /** Whether standard output is a terminal of any kind, also with {@code NO_COLOR}. Known to {@code consume} only. */
+    public static boolean writesToTerminal() {
+        return Boolean.getBoolean(OUTPUT_TERMINAL);
     }
 }

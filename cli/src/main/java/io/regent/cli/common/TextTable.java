@@ -3,6 +3,7 @@ package io.regent.cli.common;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Lays rows of text out in columns as wide as their widest cell.
@@ -33,21 +34,26 @@ public final class TextTable {
         return List.copyOf(rows);
     }
 
-    /** The lines, headings first, without trailing blanks. */
+    /** The lines, headings first, without trailing blanks. Control characters are escaped, and a column is as wide as its escaped cells. */
     public List<String> lines() {
-        return rows.stream().map(this::line).toList();
+        List<List<String>> shown = rows.stream()
+                .map(row -> row.stream().map(Terminal::printable).toList())
+                .toList();
+        int[] widths = IntStream.range(0, rows.getFirst().size())
+                .map(column -> shown.stream()
+                        .mapToInt(row -> row.get(column).length())
+                        .max()
+                        .orElse(0))
+                .toArray();
+        return shown.stream().map(row -> line(row, widths)).toList();
     }
 
-    private String line(List<String> row) {
+    private static String line(List<String> row, int[] widths) {
         StringBuilder line = new StringBuilder();
         for (int column = 0; column < row.size(); column++) {
             String cell = row.get(column);
-            line.append(cell).append(" ".repeat(width(column) - cell.length())).append(GAP);
+            line.append(cell).append(" ".repeat(widths[column] - cell.length())).append(GAP);
         }
         return line.toString().stripTrailing();
-    }
-
-    private int width(int column) {
-        return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
     }
 }

@@ -3,6 +3,7 @@ package io.regent.cli.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cli.Main;
 import io.regent.cli.common.Home;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,15 +23,19 @@ class ClusterTableTest {
         new CommandLine(options).parseArgs("--dir", directory.toString());
         ClusterTable table = new ClusterTable(options.of(options.files(), ClusterState.planned(2181, 9092, 3)));
 
-        List<String> commands = table.nextSteps(options::asTyped).stream()
-                .map(String::strip)
-                .filter(line -> line.startsWith(Home.command() + " cluster "))
-                .map(line -> line.replaceFirst(" +#.*", "").substring((Home.command() + " cluster ").length()))
+        List<String> commands = table.nextSteps(options::suggest).stream()
+                .dropWhile(line -> !line.equals("Try next:"))
+                .skip(1)
+                .map(line -> line.strip().replaceFirst("^echo \\w+ \\| ", ""))
                 .toList();
 
-        assertThat(commands).hasSize(4).allSatisfy(command -> {
-            CommandLine.ParseResult parsed = new CommandLine(new ClusterCommand()).parseArgs(words(command));
-            Path named = parsed.subcommand().matchedOptionValue("--dir", Path.of("elsewhere"));
+        assertThat(commands).hasSize(7).allSatisfy(command -> {
+            assertThat(command).startsWith(Home.command() + " ");
+            CommandLine parsed = Main.commandLine()
+                    .parseArgs(words(command.substring(Home.command().length())))
+                    .asCommandLineList()
+                    .getLast();
+            Path named = parsed.getParseResult().matchedOptionValue("--dir", Path.of("elsewhere"));
             assertThat(named).isEqualTo(directory);
         });
     }

@@ -18,4 +18,10 @@ class TextTableTest {
         TextTable table = new TextTable("ID", "ADDRESS");
         assertThatThrownBy(() -> table.row("1")).isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void controlCharactersAreEscapedAndKeepTheColumnsAligned() {
+        assertThat(new TextTable("NAME", "LAG").row("a\033\n", "1").lines())
+                .containsExactly("NAME           LAG", "a\\u001b\\u000a  1");
+    }
 }

@@ -1,0 +1,117 @@
+package io.regent.cli.client;
+
+import com.google.common.base.Splitter;
+import io.regent.cli.cluster.ClusterFiles;
+import io.regent.cli.cluster.LocalCluster;
+import io.regent.cli.common.ClientSettings;
+import io.regent.cli.common.CommandConfigOption;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Shell;
+import io.regent.cli.common.Terminal;
+import io.regent.cli.operations.Output;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.kafka.clients.CommonClientConfigs;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that select a cluster by its brokers, and {@code --json}. Filled by the command line; one thread. */
+final class ClientOptions {
+    @Option(
+            names = {"-b", "--bootstrap-server"},
+            paramLabel = "HOST:PORT",
+            description = "Brokers of the cluster, separated by commas (default: the local cluster).")
+    private String bootstrap;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "The directory of a local cluster (default: that of \"regent cluster\").")
+    private Path directory;
+
+    @Mixin
+    private CommandConfigOption commandConfig;
+
+    @Option(names = "--json", description = "Print JSON instead of text.")
+    private boolean json;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    boolean json() {
+        return json;
+    }
+
+    Output output() {
+        return new Output(spec.commandLine().getOut(), spec.commandLine().getErr(), json);
+    }
+
+    /** Prints a line on standard error, where it cannot be mistaken for data. Any thread. */
+    void warn(String line) {
+        spec.commandLine().getErr().println(spec.qualifiedName() + ": " + Terminal.printable(line));
+    }
+
+    /** @throws CommandFailure if the options name no cluster, or two */
+    Destination destination() {
+        if (bootstrap != null && directory != null) {
+            throw new CommandFailure("give either --bootstrap-server or --dir, not both");
+        }
+        Optional<ClientSettings> given = commandConfig.read();
+        ClientSettings settings = given.orElse(ClientSettings.NONE);
+        String inFile = settings.kafka().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
+        if (bootstrap != null) {
+            return new Destination(
+                    Destination.parseAddresses("--bootstrap-server", bootstrap), settings, Optional.empty(), asTyped());
+        }
+        if (inFile != null && directory == null) {
+            return new Destination(
+                    Destination.parseAddresses("bootstrap.servers in --command-config", inFile),
+                    settings,
+                    Optional.empty(),
+                    asTyped());
+        }
+        ClusterFiles files = LocalCluster.filesIn(Optional.ofNullable(directory));
+        LocalCluster local = LocalCluster.find(files)
+                .orElseThrow(() -> new CommandFailure("there is no cluster in " + files.directory()
+                        + "; name one with --bootstrap-server HOST:PORT or --dir, or start one with: " + upCommand()));
+        return new Destination(
+                Splitter.on(',').splitToList(local.bootstrap()),
+                given.orElseGet(local::clientSettings),
+                Optional.of(local),
+                asTyped());
+    }
+
+    /**
+     * The caller closes the result.
+     *
+     * @param timeout of each request
+     * @throws CommandFailure if no broker responds
+     */
+    ClusterClient connect(Duration timeout) {
+        Destination destination = destination();
+        requireRunning(destination);
+        return ClusterClient.connect(destination, timeout);
+    }
+
+    /** Whatever listens on the ports of a stopped local cluster is another cluster, which the user has not named. */
+    void requireRunning(Destination destination) {
+        destination.local().ifPresent(local -> {
+            if (local.brokers().stream()
+                    .noneMatch(broker -> local.stateOf(broker).alive())) {
+                throw new CommandFailure("no broker of the cluster in "
+                        + local.files().directory() + " is running; start it with: " + upCommand());
+            }
+        });
+    }
+
+    private String upCommand() {
+        return Shell.regent("cluster up" + Shell.options(spec, "--dir"));
+    }
+
+    private String asTyped() {
+        return Shell.options(spec, "--bootstrap-server", "--dir", "--command-config");
+    }
+}

@@ -1,0 +1,233 @@
+package io.regent.cli.client;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Nearest;
+import io.regent.cli.common.Units;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+
+/** A cluster that responds: its metadata, Kafka's clients for it, and their failures as sentences. One thread. */
+final class ClusterClient implements AutoCloseable {
+    /** The most that a command waits for one broker whose response it can do without. A hung one must not take the whole timeout. */
+    private static final Duration OPTIONAL_RESPONSE = Duration.ofSeconds(5);
+
+    /** Metadata reaches all brokers within milliseconds. */
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private final Destination destination;
+    private final Contact contact;
+    private final Duration timeout;
+    private Admin admin;
+
+    private ClusterClient(Destination destination, Contact contact, Duration timeout) {
+        this.destination = destination;
+        this.contact = contact;
+        this.timeout = timeout;
+    }
+
+    /** @throws CommandFailure if no broker responds */
+    static ClusterClient connect(Destination destination, Duration timeout) {
+        return new ClusterClient(destination, Contact.first(destination, timeout), timeout);
+    }
+
+    Destination destination() {
+        return destination;
+    }
+
+    Contact contact() {
+        return contact;
+    }
+
+    /** The settings of a client: these defaults, then those of {@code --command-config}. The caller adds what the command depends on. */
+    Map<String, Object> config(Map<String, ?> defaults) {
+        Map<String, Object> config = new HashMap<>(defaults);
+        config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "regent");
+        // Nobody reads the metrics of a command, and registering them delays its start.
+        config.put("auto.include.jmx.reporter", false);
+        config.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);
+        config.putAll(destination.settings().kafka());
+        config.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, contact.address());
+        return config;
+    }
+
+    /** @throws CommandFailure if the client refuses its settings */
+    static <T> T create(Supplier<T> client) {
+        try {
+            return client.get();
+        } catch (KafkaException e) {
+            throw new CommandFailure("invalid client settings: " + Background.reason(e), e);
+        }
+    }
+
+    Admin admin() {
+        if (admin == null) {
+            Map<String, Object> config = config(Map.of());
+            config.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+            config.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+            admin = create(() -> Admin.create(config));
+        }
+        return admin;
+    }
+
+    /**
+     * @param action completes "cannot ..."
+     * @throws CommandFailure whose cause is Kafka's exception
+     */
+    <T> T await(KafkaFuture<T> request, String action) {
+        try {
+            return request.toCompletionStage().toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw failure(action, e.getCause());
+        }
+    }
+
+    CommandFailure failure(String action, Throwable cause) {
+        return new CommandFailure(
+                "cannot " + action + ": " + (cause instanceof TimeoutException ? timedOut() : Background.reason(cause)),
+                cause);
+    }
+
+    private String timedOut() {
+        List<String> advertised =
+                contact.brokers().stream().map(Contact::addressOf).toList();
+        return "no response within " + Units.duration(timeout)
+                + (advertised.contains(contact.address())
+                        ? ""
+                        : " from the brokers, which advertise " + String.join(", ", advertised)
+                                + " (advertised.listeners)")
+                + "; see: " + destination.suggest("health");
+    }
+
+    /** All topics by name, the internal ones last. */
+    List<TopicMetadata> topics() {
+        return contact.metadata().topicMetadata().stream()
+                .sorted(Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::topic))
+                .toList();
+    }
+
+    /** @throws CommandFailure if the user may not describe it, or with the nearest name if it does not exist */
+    TopicMetadata topic(String name) {
+        return findTopic(name)
+                .orElseThrow(() -> new CommandFailure(unknown(
+                        "topic",
+                        name,
+                        topics().stream().map(TopicMetadata::topic).toList(),
+                        Topic.isValid(name)
+                                ? "create it with: " + destination.suggest("topic create " + name)
+                                : "see: " + destination.suggest("topic list"))));
+    }
+
+    /** @throws CommandFailure if the user may not describe it */
+    Optional<TopicMetadata> findTopic(String name) {
+        if (!Topic.isValid(name)) {
+            return Optional.empty();
+        }
+        TopicMetadata topic =
+                contact.metadata(List.of(name)).topicMetadata().iterator().next();
+        return switch (topic.error()) {
+            case NONE -> Optional.of(topic);
+            case UNKNOWN_TOPIC_OR_PARTITION -> Optional.empty();
+            default -> throw failure("describe topic " + name, topic.error().exception());
+        };
+    }
+
+    /** @param otherwise what to say if no name is near */
+    static String unknown(String kind, String name, Collection<String> names, String otherwise) {
+        return "there is no " + kind + " '" + name + "'; "
+                + Nearest.to(name, names)
+                        .map(near -> "did you mean '" + near + "'?")
+                        .orElse(otherwise);
+    }
+
+    /** @throws CommandFailure unless the topic has this partition */
+    static void requirePartition(TopicMetadata topic, int partition) {
+        int count = topic.partitionMetadata().size();
+        if (partition < 0 || partition >= count) {
+            throw new CommandFailure("topic " + topic.topic() + " has no partition " + partition + "; it has "
+                    + (count == 1 ? "only partition 0" : "partitions 0 to " + (count - 1)));
+        }
+    }
+
+    /** Starts a request for offsets. The result lacks the partitions that have no leader, or whose leader does not respond. */
+    Supplier<Map<TopicPartition, Long>> offsets(Collection<TopicMetadata> topics, OffsetSpec which) {
+        Map<TopicPartition, OffsetSpec> led = topics.stream()
+                .flatMap(topic -> topic.partitionMetadata().stream())
+                .filter(partition -> partition.leaderId.isPresent())
+                .collect(Collectors.toMap(partition -> partition.topicPartition, partition -> which));
+        ListOffsetsResult result = admin().listOffsets(led, new ListOffsetsOptions().timeoutMs((int)
+                        optionalWait().toMillis()));
+        return () -> {
+            Map<TopicPartition, Long> offsets = new HashMap<>();
+            for (TopicPartition partition : led.keySet()) {
+                result.partitionResult(partition)
+                        .toCompletionStage()
+                        .handle((found, failure) -> Optional.ofNullable(found))
+                        .toCompletableFuture()
+                        .join()
+                        .ifPresent(found -> offsets.put(partition, found.offset()));
+            }
+            return offsets;
+        };
+    }
+
+    /**
+     * Waits until every broker that responds has metadata of these topics that meets the condition, since the next command may ask any.
+     *
+     * @return false if the timeout has passed
+     */
+    boolean awaitEverywhere(List<String> topics, Predicate<TopicMetadata> condition) {
+        List<CompletableFuture<Boolean>> brokers = contact.brokers().stream()
+                .map(broker -> Background.start(() -> {
+                            try (Contact other =
+                                    Contact.open(Contact.addressOf(broker), destination.settings(), optionalWait())) {
+                                Stopwatch waited = Stopwatch.createStarted();
+                                while (!other.metadata(topics).topicMetadata().stream()
+                                        .allMatch(condition)) {
+                                    if (waited.elapsed().compareTo(timeout) > 0) {
+                                        return false;
+                                    }
+                                    Thread.sleep(PAUSE);
+                                }
+                                return true;
+                            }
+                        })
+                        .exceptionally(unreachable -> true))
+                .toList();
+        return brokers.stream().allMatch(CompletableFuture::join);
+    }
+
+    private Duration optionalWait() {
+        return Comparators.min(timeout, OPTIONAL_RESPONSE);
+    }
+
+    @Override
+    public void close() {
+        contact.close();
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+        }
+    }
+}

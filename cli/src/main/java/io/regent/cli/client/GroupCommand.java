@@ -1,0 +1,21 @@
+package io.regent.cli.client;
+
+import io.regent.cli.common.Mistakes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The {@code regent group} command: only a parent of the others. */
+@Command(
+        name = "group",
+        description = "Show consumer groups, their members and their lag.",
+        subcommands = {GroupListCommand.class, GroupDescribeCommand.class})
+public final class GroupCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw Mistakes.missingSubcommand(spec);
+    }
+}

@@ -1,0 +1,37 @@
+package io.regent.cli.client;
+
+import io.regent.cli.common.TextTable;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent group list}. */
+@Command(name = "list", description = "List the consumer groups, with their total lag.")
+final class GroupListCommand implements Runnable {
+    @Mixin
+    private ClientOptions options;
+
+    @Mixin
+    private RequestTimeout timeout;
+
+    @Override
+    public void run() {
+        try (ClusterClient cluster = options.connect(timeout.get())) {
+            List<GroupReport> groups = Groups.read(cluster, List.of(), options::warn);
+            TextTable table = new TextTable("NAME", "STATE", "MEMBERS", "LAG", "TOPICS");
+            groups.forEach(each -> table.row(
+                    each.group().groupId(),
+                    each.group().state().toString(),
+                    Integer.toString(each.group().members().size()),
+                    each.lagText(),
+                    Cells.list(each.topics())));
+            options.output()
+                    .result(
+                            table.lines(),
+                            Map.of(
+                                    "groups",
+                                    groups.stream().map(GroupReport::summary).toList()));
+        }
+    }
+}

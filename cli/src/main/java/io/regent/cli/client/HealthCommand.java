@@ -1,0 +1,135 @@
+package io.regent.cli.client;
+
+import com.google.common.collect.ImmutableMap;
+import io.regent.cli.cluster.LocalCluster;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.ZooKeeperProbe;
+import io.regent.cli.operations.Output;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent health}. */
+@Command(
+        name = "health",
+        description = {
+            "Check a cluster, and exit with 0 if it is healthy.",
+            "Exits with 1 if a broker is down or unreachable, there is no controller, a partition has no leader or is below"
+                    + " min.insync.replicas, or a local cluster's ZooKeeper does not respond. Under-replicated partitions are only a warning."
+        })
+public final class HealthCommand implements Callable<Integer> {
+    /** One wait for the first broker, and one for all others. */
+    private static final int WAITS = 2;
+
+    /** Of the timeout, kept back so that the last wait ends with its own reason. */
+    private static final int RESERVE_PERCENT = 10;
+
+    @Option(
+            names = "--broker-only",
+            description =
+                    "Check only that the one broker at --bootstrap-server serves clients, whatever the state of the others.")
+    private boolean brokerOnly;
+
+    @Mixin
+    private ClientOptions options;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = RequestTimeout.Converter.class,
+            description = "The limit for the whole check (default: ${DEFAULT-VALUE}).")
+    private Duration timeout;
+
+    @Override
+    public Integer call() {
+        Destination destination = options.destination();
+        return brokerOnly ? checkBroker(destination) : checkCluster(destination);
+    }
+
+    /** Uses no advertised address: inside a container it may be unreachable. */
+    private int checkBroker(Destination destination) {
+        if (destination.addresses().size() > 1) {
+            throw new CommandFailure(
+                    "--broker-only needs the address of one broker: give --bootstrap-server HOST:PORT");
+        }
+        try (Contact contact = Contact.first(destination, timeout)) {
+            return report(
+                    Optional.of("the broker at " + contact.address() + " serves clients"),
+                    List.of(),
+                    List.of(),
+                    Map.of());
+        } catch (CommandFailure e) {
+            return report(Optional.empty(), List.of(e.getMessage()), List.of(), Map.of());
+        }
+    }
+
+    private int checkCluster(Destination destination) {
+        Duration wait = Duration.ofMillis(Math.max(1, timeout.toMillis() * (100 - RESERVE_PERCENT) / 100 / WAITS));
+        Optional<CompletableFuture<Boolean>> pendingZooKeeper = destination
+                .local()
+                .filter(local -> local.state().hasZooKeeper())
+                .map(local -> Background.start(() -> hasQuorum(local))
+                        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS));
+        CompletableFuture<ClusterHealth> pending = Background.start(() -> {
+                    options.requireRunning(destination);
+                    return ClusterHealth.read(destination, wait);
+                })
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+
+        Optional<String> failure = Background.failureOf(pending);
+        Optional<ClusterHealth> cluster = failure.isPresent() ? Optional.empty() : Optional.of(pending.join());
+        Optional<Boolean> zooKeeper = pendingZooKeeper.map(CompletableFuture::join);
+        List<String> problems =
+                new ArrayList<>(cluster.map(ClusterHealth::problems).orElseGet(() -> List.of(failure.orElseThrow())));
+        if (!zooKeeper.orElse(true)) {
+            problems.add("ZooKeeper at " + destination.local().orElseThrow().zooKeeperConnect()
+                    + " does not respond, so no failover is possible");
+        }
+        return report(
+                cluster.map(ClusterHealth::summary),
+                problems,
+                cluster.map(known -> known.partitions().warnings()).orElse(List.of()),
+                ImmutableMap.of(
+                        "controller", cluster.flatMap(ClusterHealth::controller),
+                        "brokers", cluster.map(ClusterHealth::brokers),
+                        "partitions", cluster.map(known -> known.partitions().document()),
+                        "zooKeeperReachable", zooKeeper));
+    }
+
+    /** A server that has lost its quorum does not serve, so one is enough. */
+    private boolean hasQuorum(LocalCluster local) {
+        return local.state().zooKeepers().stream()
+                .anyMatch(server -> ZooKeeperProbe.serves(
+                        local.hostOf(server),
+                        local.portOf(server),
+                        (int) timeout.toMillis(),
+                        local.clientSettings().zooKeeper()));
+    }
+
+    private int report(Optional<String> summary, List<String> problems, List<String> warnings, Map<String, ?> details) {
+        List<String> lines = new ArrayList<>();
+        lines.add((problems.isEmpty() ? "Healthy" : "Unhealthy")
+                + summary.map(text -> ": " + text).orElse("") + ".");
+        problems.forEach(problem -> lines.add("  problem: " + problem));
+        warnings.forEach(warning -> lines.add("  warning: " + warning));
+        options.output()
+                .result(
+                        lines,
+                        ImmutableMap.<String, Object>builder()
+                                .put("healthy", problems.isEmpty())
+                                .put("problems", problems)
+                                .put("warnings", warnings)
+                                .putAll(details)
+                                .buildOrThrow());
+        return Output.exitCode(problems.isEmpty());
+    }
+}

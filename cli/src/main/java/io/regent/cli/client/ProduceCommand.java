@@ -1,0 +1,301 @@
+package io.regent.cli.client;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.primitives.Bytes;
+import io.regent.cli.common.CleanUp;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Home;
+import io.regent.cli.common.Units;
+import io.regent.cli.operations.Output;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code regent produce}. */
+@Command(
+        name = "produce",
+        description = {
+            "Write each line of standard input to a topic, as a record.",
+            "Waits for all in-sync replicas (acks=all). Exits with 1 if a line was not written, and says why."
+        })
+public final class ProduceCommand implements Callable<Integer> {
+    /** A line is copied a few times, and has to fit into the command's heap. */
+    private static final int MAX_LINE_BYTES = 64_000_000;
+
+    private static final int BATCH_BYTES = 64 * 1024;
+    private static final int BUFFER_BYTES = 8 << 20;
+
+    /** Fills batches from a file, and is not noticed by someone who types. */
+    private static final int LINGER_MS = 5;
+
+    /** A request that a hung leader does not answer can be repeated to its successor within the timeout. */
+    private static final int ATTEMPTS_PER_TIMEOUT = 3;
+
+    /** Lets the records time out before closing does, so that their error names the cause. */
+    private static final Duration CLOSE_MARGIN = Duration.ofSeconds(10);
+
+    /** For the explanation of a timeout, which comes on top of it. */
+    private static final Duration DIAGNOSIS_TIMEOUT = Duration.ofSeconds(3);
+
+    @Parameters(paramLabel = "TOPIC", description = "An existing topic.")
+    private String topic;
+
+    @Option(
+            names = {"-k", "--key"},
+            paramLabel = "KEY",
+            description = "The key of all records.")
+    private String key;
+
+    @Option(
+            names = "--parse-key",
+            description = "Each line has a key and the separator before its value. An empty key is none.")
+    private boolean parseKey;
+
+    @Option(
+            names = {"-K", "--key-separator"},
+            paramLabel = "TEXT",
+            description = "What follows the key and the headers (default: a tab). Implies --parse-key.")
+    private String separator;
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=VALUE",
+            description = "A header for all records; may be repeated.")
+    private List<String> headers = new ArrayList<>();
+
+    @Option(
+            names = "--parse-headers",
+            description = "Each line begins with headers, as consume --print-headers prints them.")
+    private boolean parseHeaders;
+
+    @Option(names = "--from-json", description = "Each line is a JSON object, as consume --json prints it.")
+    private boolean fromJson;
+
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            description = "The partition of all records (default: chosen by the key).")
+    private Integer partition;
+
+    @Option(
+            names = {"-Z", "--tombstone"},
+            description = "Write an empty value as null, which deletes its key from a compacted topic.")
+    private boolean tombstone;
+
+    @Option(
+            names = "--raw",
+            description = "Keep a carriage return at the end of a line, and a byte order mark before the first.")
+    private boolean raw;
+
+    @Mixin
+    private ClientOptions options;
+
+    @Mixin
+    private RequestTimeout timeout;
+
+    private final InputStream in;
+
+    public ProduceCommand() {
+        this(System.in);
+    }
+
+    ProduceCommand(InputStream in) {
+        this.in = in;
+    }
+
+    @Override
+    public Integer call() {
+        Message.Parser parser = withOptions(format());
+        Destination destination;
+        Producer<byte[], byte[]> producer;
+        try (ClusterClient cluster = options.connect(timeout.get())) {
+            TopicMetadata metadata = cluster.topic(topic);
+            if (partition != null) {
+                ClusterClient.requirePartition(metadata, partition);
+            }
+            destination = cluster.destination();
+            producer = newProducer(cluster);
+        }
+        if (Home.readsFromTerminal()) {
+            options.warn("type one record per line; Ctrl-D ends the input");
+        }
+        Deliveries deliveries = new Deliveries(options::warn);
+        CompletableFuture<Boolean> input = Background.start(() -> send(parser, producer, deliveries));
+        // After Ctrl-C, too, the lines that were read are delivered.
+        try (CleanUp flush =
+                new CleanUp("produce-flush", () -> producer.close(timeout.get().plus(CLOSE_MARGIN)))) {
+            CompletableFuture.anyOf(input.exceptionally(deliveries.failure()::complete), deliveries.failure())
+                    .join();
+            if (deliveries.failure().isDone()) {
+                producer.close(Duration.ZERO);
+            }
+        }
+        return report(deliveries, input.state() == Future.State.SUCCESS && input.join(), destination);
+    }
+
+    private Message.Parser format() {
+        boolean hasKey = parseKey || separator != null;
+        if (fromJson && (hasKey || parseHeaders)) {
+            throw new CommandFailure(
+                    "--from-json takes keys and headers from the JSON; omit --parse-key, --key-separator and --parse-headers");
+        }
+        if (key != null && (hasKey || fromJson)) {
+            throw new CommandFailure("give either one key with --key, or keys in the lines, not both");
+        }
+        return fromJson ? JsonFormat.parser() : new TextFormat(parseHeaders, hasKey, separator)::parse;
+    }
+
+    /** Adds what the options say about all records. */
+    private Message.Parser withOptions(Message.Parser format) {
+        byte[] commonKey = key == null ? null : TextFormat.argument("--key", key);
+        List<Header> common = headers.stream().map(ProduceCommand::header).toList();
+        return line -> {
+            Message message = format.parse(line);
+            return new Message(
+                    commonKey == null ? message.key() : commonKey,
+                    tombstone && message.value() != null && message.value().length == 0 ? null : message.value(),
+                    common.isEmpty()
+                            ? message.headers()
+                            : Stream.concat(message.headers().stream(), common.stream())
+                                    .toList());
+        };
+    }
+
+    private static Header header(String text) {
+        byte[] bytes = TextFormat.argument("--header", text);
+        int equals = Bytes.indexOf(bytes, (byte) '=');
+        if (equals < 1) {
+            throw new CommandFailure("--header must be NAME=VALUE, not '" + text + "'");
+        }
+        return new RecordHeader(
+                new String(bytes, 0, equals, UTF_8), Arrays.copyOfRange(bytes, equals + 1, bytes.length));
+    }
+
+    /**
+     * The producer gets the topic's limit of size. With a lower one it would refuse records that the topic takes, and with larger batches
+     * it would split and resend them until the timeout.
+     */
+    private Producer<byte[], byte[]> newProducer(ClusterClient cluster) {
+        int maxBytes = Math.min(
+                MAX_LINE_BYTES,
+                cluster.contact()
+                        .setting(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, List.of(topic))
+                        .getOrDefault(topic, MAX_LINE_BYTES));
+        int timeoutMs = (int) timeout.get().toMillis();
+        Map<String, Object> config = cluster.config(Map.of(
+                ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
+                maxBytes,
+                ProducerConfig.BATCH_SIZE_CONFIG,
+                Math.min(BATCH_BYTES, maxBytes),
+                ProducerConfig.BUFFER_MEMORY_CONFIG,
+                (long) BUFFER_BYTES + maxBytes));
+        config.putAll(Map.of(
+                ProducerConfig.ACKS_CONFIG,
+                "all",
+                ProducerConfig.LINGER_MS_CONFIG,
+                LINGER_MS,
+                ProducerConfig.MAX_BLOCK_MS_CONFIG,
+                timeoutMs,
+                ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG,
+                Math.ceilDiv(timeoutMs, ATTEMPTS_PER_TIMEOUT),
+                ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG,
+                timeoutMs + LINGER_MS));
+        config.remove(ProducerConfig.TRANSACTIONAL_ID_CONFIG);
+        return ClusterClient.create(
+                () -> new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()));
+    }
+
+    /** Runs on a thread of its own, so that a failure ends the command while the input is silent. Returns whether all input was read. */
+    private boolean send(Message.Parser parser, Producer<byte[], byte[]> producer, Deliveries deliveries)
+            throws IOException {
+        LineReader lines = new LineReader(in, MAX_LINE_BYTES, raw);
+        boolean hasFields = fromJson || parseKey || parseHeaders || separator != null;
+        for (long number = 1; lines.hasNext(); number++) {
+            if (deliveries.failure().isDone()) {
+                return false;
+            }
+            try {
+                byte[] line = lines.next();
+                if (number == 1 && !raw && looksLikeUtf16(line)) {
+                    options.warn(
+                            "the input seems to be UTF-16, and is split and written as bytes; for text, convert it with: iconv -f UTF-16 -t UTF-8");
+                }
+                if (line.length > 0 || !hasFields) {
+                    Message message = parser.parse(line);
+                    var unused = producer.send(
+                            new ProducerRecord<>(topic, partition, message.key(), message.value(), message.headers()),
+                            deliveries.sending(number));
+                }
+            } catch (Message.Malformed e) {
+                deliveries.refuse(number, e.getMessage());
+            }
+        }
+        return true;
+    }
+
+    private static boolean looksLikeUtf16(byte[] line) {
+        return new String(line, 0, Math.min(line.length, 4), ISO_8859_1)
+                .matches("(?s)\u00ff\u00fe.\\x00|\u00fe\u00ff\\x00.");
+    }
+
+    private int report(Deliveries deliveries, boolean hasReadAll, Destination destination) {
+        long written = deliveries.written();
+        long notWritten = deliveries.notWritten();
+        Optional<String> cause =
+                Optional.ofNullable(deliveries.failure().getNow(null)).map(failure -> explain(failure, destination));
+        Optional<String> error = notWritten == 0 && cause.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Units.number(notWritten) + " of " + Units.count(written + notWritten, "line")
+                        + (notWritten == 1 ? " was" : " were") + " not written"
+                        + (hasReadAll ? "" : ", and further input was not read")
+                        + cause.map(text -> ": " + text).orElse(""));
+        options.output()
+                .result(
+                        List.of("Wrote " + Units.count(written, "record") + " to " + topic + "."),
+                        ImmutableMap.of("topic", topic, "written", written, "notWritten", notWritten, "error", error));
+        error.ifPresent(options::warn);
+        return Output.exitCode(error.isEmpty());
+    }
+
+    /** The producer does not say why its retries have failed, so this asks the cluster. */
+    private String explain(Throwable failure, Destination destination) {
+        if (!(failure instanceof RetriableException)) {
+            return Background.reason(failure);
+        }
+        CompletableFuture<List<String>> problems = Background.start(() -> {
+            try (ClusterClient cluster = ClusterClient.connect(destination, DIAGNOSIS_TIMEOUT)) {
+                return PartitionHealth.read(cluster.contact(), List.of(cluster.topic(topic)))
+                        .problems();
+            }
+        });
+        List<String> reasons = Background.failureOf(problems).map(List::of).orElseGet(problems::join);
+        return "no acknowledgement within " + Units.duration(timeout.get()) + " (a broker may still have stored some); "
+                + (reasons.isEmpty() ? "see: " + destination.suggest("health") : String.join("; ", reasons));
+    }
+}

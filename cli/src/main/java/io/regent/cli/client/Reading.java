@@ -1,0 +1,221 @@
+package io.regent.cli.client;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Sets;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Units;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Timer;
+
+/** Prints what a consumer reads, and commits for its group exactly what it has printed. One thread. */
+final class Reading implements ConsumerRebalanceListener {
+    /** The longest time until a signal or a closed pipe is noticed. */
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** A partition without a leader must not delay the end of a command that has printed all it should. */
+    private static final Duration POSITIONS_TIMEOUT = Duration.ofSeconds(5);
+
+    /** For the last commit, and for offsets at the start and the end. Enough for a coordinator's failover, and short enough for Ctrl-C. */
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
+
+    /**
+     * When to stop.
+     *
+     * @param atEnd after the records that the partitions have when they are assigned
+     * @param idle after this time without a record
+     */
+    record Limits(long records, boolean atEnd, Optional<Duration> idle) {}
+
+    private final Consumer<byte[], byte[]> consumer;
+    private final boolean inGroup;
+    private final Limits limits;
+    private final Function<ConsumerRecord<byte[], byte[]>, byte[]> format;
+    private final RecordOutput out;
+
+    /** The first offset that is not printed, of each assigned partition whose position is known. */
+    private final Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
+
+    private final Map<TopicPartition, Long> ends = new HashMap<>();
+    private final Stopwatch idle = Stopwatch.createStarted();
+    private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
+    private boolean isCommitting;
+    private boolean isAssigned;
+    private long printed;
+
+    Reading(
+            Consumer<byte[], byte[]> consumer,
+            boolean inGroup,
+            Limits limits,
+            Function<ConsumerRecord<byte[], byte[]>, byte[]> format,
+            RecordOutput out) {
+        this.consumer = consumer;
+        this.inGroup = inGroup;
+        this.limits = limits;
+        this.format = format;
+        this.out = out;
+        this.isAssigned = !inGroup;
+    }
+
+    /**
+     * Returns when a limit is reached or the output is closed.
+     *
+     * @param waitingForGroup is run once, if the group assigns nothing for a long time
+     * @throws TimeoutException if the idle time has passed because the cluster does not respond
+     * @throws CommandFailure if the last commit fails
+     */
+    void run(Runnable waitingForGroup) {
+        boolean hasWarned = false;
+        try {
+            while (out.isOpen() && printed < limits.records() && !isAtEnd() && !hasIdled()) {
+                poll();
+                if (!isAssigned && !hasWarned && idle.elapsed().compareTo(REQUEST_TIMEOUT) > 0) {
+                    waitingForGroup.run();
+                    hasWarned = true;
+                }
+            }
+            if (inGroup && printed == limits.records()) {
+                addUnreadPartitions();
+            }
+        } finally {
+            commit();
+        }
+    }
+
+    /** The limit may be reached before every partition has a position. Without a commit, its records would not count as lag. */
+    private void addUnreadPartitions() {
+        Timer timer = Time.SYSTEM.timer(POSITIONS_TIMEOUT);
+        for (TopicPartition partition : List.copyOf(Sets.difference(consumer.assignment(), next.keySet()))) {
+            timer.update();
+            advance(partition, Duration.ofMillis(timer.remainingMs()));
+        }
+    }
+
+    private void poll() {
+        ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+        for (TopicPartition partition : consumer.assignment()) {
+            print(partition, records.records(partition));
+        }
+        if (records.isEmpty()) {
+            out.closeIfUnread();
+        } else {
+            // Only now, since the time in which a slow reader blocks the output is not idle.
+            idle.reset().start();
+        }
+        if (inGroup && !isCommitting && !next.equals(committed)) {
+            isCommitting = true;
+            consumer.commitAsync(Map.copyOf(next), (offsets, error) -> {
+                isCommitting = false;
+                // After an error, the next poll commits again.
+                committed = error == null ? offsets : Map.of();
+            });
+        }
+    }
+
+    private void print(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
+        for (ConsumerRecord<byte[], byte[]> record : records) {
+            if (printed == limits.records() || !out.print(format.apply(record))) {
+                next.put(partition, new OffsetAndMetadata(record.offset()));
+                return;
+            }
+            printed++;
+        }
+        if (!records.isEmpty()) {
+            next.put(partition, new OffsetAndMetadata(records.getLast().offset() + 1));
+        }
+        // The position is also past the markers of transactions, which would otherwise remain as lag.
+        advance(partition, Duration.ZERO);
+    }
+
+    /** Only for a partition whose fetched records are all printed. */
+    private void advance(TopicPartition partition, Duration timeout) {
+        try {
+            next.put(partition, new OffsetAndMetadata(consumer.position(partition, timeout)));
+        } catch (TimeoutException e) {
+            // The position is not known until the partition's leader responds.
+        }
+    }
+
+    private boolean isAtEnd() {
+        if (!limits.atEnd() || !isAssigned) {
+            return false;
+        }
+        if (!ends.keySet().containsAll(consumer.assignment())) {
+            ends.putAll(consumer.endOffsets(
+                    Set.copyOf(Sets.difference(consumer.assignment(), ends.keySet())), REQUEST_TIMEOUT));
+        }
+        return consumer.assignment().stream()
+                .allMatch(partition ->
+                        next.containsKey(partition) && next.get(partition).offset() >= ends.get(partition));
+    }
+
+    /** Silence is a result only if the leaders respond. The time for joining a group is not silence. */
+    private boolean hasIdled() {
+        if (limits.idle().isEmpty()) {
+            return false;
+        }
+        Duration limit = limits.idle().get();
+        boolean isReady = isAssigned && next.keySet().containsAll(consumer.assignment());
+        if (idle.elapsed().compareTo(isReady ? limit : Comparators.max(limit, REQUEST_TIMEOUT)) < 0) {
+            return false;
+        }
+        if (!isReady || limits.atEnd()) {
+            throw new TimeoutException();
+        }
+        var unused = consumer.endOffsets(consumer.assignment(), REQUEST_TIMEOUT);
+        return true;
+    }
+
+    private void commit() {
+        if (inGroup && !next.isEmpty() && !next.equals(committed)) {
+            Map<TopicPartition, OffsetAndMetadata> offsets = Map.copyOf(next);
+            // One attempt: closing the consumer revokes the partitions, and must not wait again.
+            next.clear();
+            try {
+                consumer.commitSync(offsets, REQUEST_TIMEOUT);
+            } catch (KafkaException e) {
+                throw new CommandFailure(
+                        "cannot commit, so the group will read some of the printed records again: "
+                                + (e instanceof TimeoutException
+                                        ? "no response within " + Units.duration(REQUEST_TIMEOUT)
+                                        : Background.reason(e)),
+                        e);
+            }
+        }
+    }
+
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        isAssigned = true;
+        idle.reset().start();
+    }
+
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        commit();
+        onPartitionsLost(partitions);
+    }
+
+    @Override
+    public void onPartitionsLost(Collection<TopicPartition> partitions) {
+        isAssigned = false;
+        idle.reset().start();
+        partitions.forEach(next::remove);
+    }
+}

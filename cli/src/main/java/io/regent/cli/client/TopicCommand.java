@@ -1,0 +1,26 @@
+package io.regent.cli.client;
+
+import io.regent.cli.common.Mistakes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The {@code regent topic} command: only a parent of the others. */
+@Command(
+        name = "topic",
+        description = "Create, list, describe and delete topics.",
+        subcommands = {
+            TopicCreateCommand.class,
+            TopicListCommand.class,
+            TopicDescribeCommand.class,
+            TopicDeleteCommand.class
+        })
+public final class TopicCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw Mistakes.missingSubcommand(spec);
+    }
+}

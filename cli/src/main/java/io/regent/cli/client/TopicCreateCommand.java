@@ -1,0 +1,155 @@
+package io.regent.cli.client;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Nearest;
+import io.regent.cli.common.Units;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+import org.apache.kafka.storage.internals.log.LogConfig;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code regent topic create}. */
+@Command(name = "create", description = "Create topics, and wait until they can be used.")
+final class TopicCreateCommand implements Callable<Integer> {
+    @Parameters(arity = "1..*", paramLabel = "NAME", description = "The topics.")
+    private List<String> names;
+
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description = "Number of partitions (default: the cluster's num.partitions).")
+    private Integer partitions;
+
+    @Option(
+            names = {"-r", "--replication-factor", "--replicas"},
+            paramLabel = "N",
+            description = "Replicas of each partition (default: the cluster's default.replication.factor).")
+    private Integer replicas;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "A setting of the topics, such as retention.ms=7d; may be repeated.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(names = "--if-not-exists", description = "Leave an existing topic as it is, instead of failing.")
+    private boolean ifNotExists;
+
+    @Mixin
+    private ClientOptions options;
+
+    @Mixin
+    private RequestTimeout timeout;
+
+    @Override
+    public Integer call() {
+        List<NewTopic> topics = names.stream().distinct().map(this::newTopic).toList();
+        try (ClusterClient cluster = options.connect(timeout.get())) {
+            CreateTopicsResult result = cluster.admin().createTopics(topics);
+            TopicOutcomes outcomes = new TopicOutcomes();
+            for (NewTopic topic : topics) {
+                String name = topic.name();
+                try {
+                    cluster.await(result.values().get(name), "create topic " + name);
+                    addCreated(awaitUsable(cluster, name), outcomes);
+                } catch (CommandFailure e) {
+                    if (ifNotExists
+                            && e.getCause() instanceof TopicExistsException
+                            && cluster.findTopic(name).isPresent()) {
+                        outcomes.add(name, "exists", "Topic " + name + " exists already, and is unchanged.", Map.of());
+                    } else {
+                        outcomes.fail(name, e.getMessage() + remedy(e, cluster));
+                    }
+                }
+            }
+            return outcomes.print(options);
+        }
+    }
+
+    private NewTopic newTopic(String name) {
+        if (!Topic.isValid(name)) {
+            throw new CommandFailure(
+                    "'" + name + "' cannot name a topic: use up to 249 ASCII letters, digits, '.', '_' and '-'");
+        }
+        Optional<Integer> count = Optional.ofNullable(partitions);
+        Optional<Integer> factor = Optional.ofNullable(replicas);
+        count.ifPresent(value -> CommandFailure.requireWithin("--partitions", value, 1, Integer.MAX_VALUE));
+        factor.ifPresent(value -> CommandFailure.requireWithin("--replication-factor", value, 1, Short.MAX_VALUE));
+        return new NewTopic(name, count, factor.map(Integer::shortValue))
+                .configs(Map.copyOf(Maps.transformEntries(settings, TopicCreateCommand::withoutUnit)));
+    }
+
+    /** Brokers take times and sizes only as plain numbers. */
+    private static String withoutUnit(String key, String value) {
+        try {
+            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".ms")) {
+                return Long.toString(Units.parseDuration(value).toMillis());
+            }
+            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".bytes")) {
+                return Long.toString(Units.parseSize(value));
+            }
+            return value;
+        } catch (TypeConversionException e) {
+            throw new CommandFailure("--config " + key + ": " + e.getMessage(), e);
+        }
+    }
+
+    private TopicMetadata awaitUsable(ClusterClient cluster, String name) {
+        if (!cluster.awaitEverywhere(
+                List.of(name),
+                topic -> topic.error() == Errors.NONE
+                        && topic.partitionMetadata().stream().allMatch(partition -> partition.leaderId.isPresent()))) {
+            throw new CommandFailure("topic " + name + " is created, but not all of its partitions have a leader after "
+                    + Units.duration(timeout.get()));
+        }
+        TopicMetadata topic = cluster.topic(name);
+        // A leader responds only when it has created its log.
+        var unused = cluster.offsets(List.of(topic), OffsetSpec.latest()).get();
+        return topic;
+    }
+
+    private static void addCreated(TopicMetadata topic, TopicOutcomes outcomes) {
+        int count = topic.partitionMetadata().size();
+        int factor = TopicListCommand.replicationFactor(topic);
+        outcomes.add(
+                topic.topic(),
+                "created",
+                "Created topic " + topic.topic() + ": " + Units.count(count, "partition") + ", replication factor "
+                        + factor + ".",
+                ImmutableMap.of("partitions", count, "replicationFactor", factor));
+    }
+
+    private String remedy(CommandFailure failure, ClusterClient cluster) {
+        return switch (failure.getCause()) {
+            case InvalidReplicationFactorException tooMany ->
+                "; start more brokers, or give --replication-factor "
+                        + cluster.contact().brokers().size();
+            case InvalidConfigurationException invalid ->
+                settings.keySet().stream()
+                        .filter(key -> failure.getMessage().contains(key)
+                                && !LogConfig.configNames().contains(key))
+                        .findFirst()
+                        .map(key -> Nearest.hint(key, LogConfig.configNames()))
+                        .orElse("");
+            case null, default -> "";
+        };
+    }
+}

@@ -1,0 +1,116 @@
+package io.regent.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Splitter;
+import io.regent.cli.operations.CommandCluster;
+import io.regent.testing.TestPorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the commands say about a cluster that loses its brokers. */
+class HealthTest {
+    /** The default of {@code offsets.topic.num.partitions}. */
+    private static final int OFFSETS_PARTITIONS = 50;
+
+    @TempDir
+    private Path directory;
+
+    private static JsonNode awaitHealth(Clients regent, String pointer, int size) {
+        return await().atMost(CommandCluster.TIMEOUT)
+                .until(
+                        () -> regent.run("health --json").json(),
+                        health -> health.at(pointer).size() == size);
+    }
+
+    @Test
+    void eachLostBrokerAddsItsConsequencesWhileTheLastOneStillServes() throws Exception {
+        try (CommandCluster cluster = new CommandCluster(directory, 3)) {
+            Clients regent = Clients.of(cluster);
+            cluster.createTopic("wide", Map.of(), List.of(List.of(1, 2, 3)));
+            cluster.createTopic("single", Map.of(), List.of(List.of(2)));
+            cluster.createTopic(
+                    Topic.GROUP_METADATA_TOPIC_NAME, Map.of(), Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
+            regent.consume("single -e -g readers").exitsWith(0);
+            regent.run("health").exitsWith(0);
+
+            cluster.stop(3);
+            awaitHealth(regent, "/brokers/down", 1);
+            assertThat(regent.run("health").exitsWith(1).out())
+                    .contains("problem: broker 3 is down", "warning: 1 partition under-replicated: wide-0");
+
+            cluster.stop(2);
+            awaitHealth(regent, "/partitions/leaderless", 1);
+            assertThat(regent.run("health").exitsWith(1).out())
+                    .contains(
+                            "brokers 2,3 are down",
+                            "1 partition without a leader: single-0",
+                            "1 partition below min.insync.replicas, refusing writes with acks=all: wide-0");
+            assertThat(regent.produce("a\nb\n", "wide --timeout 2s")
+                            .exitsWith(1)
+                            .err())
+                    .contains("2 of 2 lines were not written", "below min.insync.replicas");
+            assertThat(regent.run("topic describe single").exitsWith(0).out())
+                    .containsPattern("0 +none +2 .* unknown +unknown");
+            assertThat(regent.run("group list").exitsWith(0).out()).containsPattern("readers +Empty +0 +unknown");
+            List<String> brokers = Splitter.on(',').splitToList(regent.bootstrap());
+            new Clients(brokers.getFirst()).run("health --broker-only").exitsWith(0);
+            assertThat(new Clients(brokers.getLast())
+                            .run("health --broker-only")
+                            .exitsWith(1)
+                            .out())
+                    .contains("Connection refused");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"health", "health --broker-only"})
+    @Timeout(30)
+    void aBrokerThatNeverRespondsIsUnhealthyAfterTheTimeout(String command) throws Exception {
+        try (ServerSocket silent = new ServerSocket(TestPorts.next(), 1, InetAddress.getLoopbackAddress())) {
+            JsonNode health = new Clients("127.0.0.1:" + silent.getLocalPort())
+                    .run(command + " --json --timeout 300ms")
+                    .exitsWith(1)
+                    .json();
+
+            assertThat(health.get("healthy").asBoolean(true)).isFalse();
+            assertThat(health.at("/problems/0").asText()).contains("no response in time");
+        }
+    }
+
+    @Test
+    void underReplicationAloneIsNoProblemButAMissingControllerOrAnUnreachableBrokerIs() {
+        PartitionHealth catchingUp =
+                new PartitionHealth(1, List.of(), List.of(), List.of(new TopicPartition("t", 0)), List.of());
+
+        assertThat(new ClusterHealth(Optional.of(1), List.of(1, 2), new TreeSet<>(), new TreeMap<>(), catchingUp)
+                        .problems())
+                .isEmpty();
+        assertThat(new ClusterHealth(
+                                Optional.empty(),
+                                List.of(1, 2),
+                                new TreeSet<>(),
+                                new TreeMap<>(Map.of(2, "b:1 (unknown host)")),
+                                catchingUp)
+                        .problems())
+                .containsExactly(
+                        "there is no active controller",
+                        "cannot reach broker 2 at its advertised address b:1 (unknown host)");
+    }
+}

@@ -151,7 +151,10 @@ record UnknownWord(CommandSpec command, String word) {
                 .toList();
         return asOption()
                 .map(UnknownWord::didYouMean)
-                .orElse(labels.isEmpty() ? "; only options are expected" : "; only one " + labels.getLast() + " is expected");
+                .orElse(
+                        labels.isEmpty()
+                                ? "; only options are expected"
+                                : "; only one " + labels.getLast() + " is expected");
     }
 
     /** The word as the value of an option that was left out, or as an option without its dashes. */

@@ -1,12 +1,12 @@
 package io.regent.cli.replicas;
 
-import io.regent.cli.common.Nearest;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.base.Ascii;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Nearest;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -26,6 +26,16 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.regent</groupId>
       <artifactId>broker</artifactId>
       <optional>true</optional>
@@ -54,7 +64,6 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <includeScope>runtime</includeScope>
-          <excludeGroupIds>org.slf4j,ch.qos.logback</excludeGroupIds>
           <excludeArtifactIds>netty-transport-native-epoll,netty-tcnative-boringssl-static,netty-tcnative-classes</excludeArtifactIds>
         </configuration>
         <executions>

@@ -2,6 +2,7 @@ package io.regent.broker;
 
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.metadata.BrokerMetadata;
+import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.Endpoint;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.metadata.BrokerState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -148,18 +150,36 @@ public final class BrokerServer {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Whether the controller has announced this partition to this broker, with a leader. */
+    public boolean knowsLeaderOf(TopicPartition partition) {
+        return running.metadata()
+                .current()
+                .partition(partition)
+                .filter(PartitionMetadata::hasLeader)
+                .isPresent();
+    }
+
     /**
      * Moves this broker's leaders to others if possible, then stops all parts and marks the logs as cleanly shut down.
      * Takes a limited time. A second call waits for the first.
      */
     public void shutdown() {
+        shutdown(config.hasBrokerRole() && config.controlledShutdownEnable());
+    }
+
+    /** As {@link #shutdown()}, but moves no leaders: for a cluster whose brokers all stop at the same time. */
+    public void shutdownWithCluster() {
+        shutdown(false);
+    }
+
+    private void shutdown(boolean controlled) {
         if (!stopping.compareAndSet(false, true)) {
             awaitTermination();
             return;
         }
         try {
             running.faults().resume();
-            if (config.hasBrokerRole() && config.controlledShutdownEnable()) {
+            if (controlled) {
                 running.metrics().become(BrokerState.PENDING_CONTROLLED_SHUTDOWN);
                 running.controlledShutdown().run();
             }

@@ -15,7 +15,7 @@ import java.util.zip.ZipFile;
 /**
  * Loads the brokers and their libraries from a directory inside the testkit's jar.
  *
- * <p>Of the test's class path it sees only the log and the types that pass between the two. So no version of Kafka's clients, or of
+ * <p>Of the test's class path it sees only the types that pass between the two. So no version of Kafka's clients, or of
  * anything else there, gets into a broker. Thread-safe.
  */
 final class LibraryLoader extends ClassLoader {
@@ -25,7 +25,7 @@ final class LibraryLoader extends ClassLoader {
     /** This part of the testkit runs with the libraries. */
     private static final String OWN_PART = "io/regent/testkit/internal/brokers/";
 
-    private static final List<String> SHARED = List.of("io.regent.testkit.internal.", "org.slf4j.", "ch.qos.logback.");
+    private static final String SHARED = "io.regent.testkit.internal.";
 
     static {
         registerAsParallelCapable();
@@ -69,7 +69,7 @@ final class LibraryLoader extends ClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        if (SHARED.stream().anyMatch(name::startsWith)) {
+        if (name.startsWith(SHARED)) {
             return ofTest.loadClass(name);
         }
         throw new ClassNotFoundException(name);

@@ -2,12 +2,14 @@ package io.regent.testkit;
 
 import io.regent.testkit.internal.ClusterPlan;
 import io.regent.testkit.internal.RunningCluster;
+import io.regent.testkit.internal.TopicPlan;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -29,9 +31,12 @@ import java.util.regex.Pattern;
  */
 public final class RegentCluster implements AutoCloseable {
     private final AtomicReference<RunningCluster> running;
+    private final boolean shared;
 
-    private RegentCluster(RunningCluster running) {
-        this.running = new AtomicReference<>(running);
+    /** Starts the cluster. A shared one ignores {@link #close}. */
+    RegentCluster(ClusterPlan plan, boolean shared) {
+        this.running = new AtomicReference<>(BrokerClasses.start(plan));
+        this.shared = shared;
     }
 
     /** A cluster of three brokers with a ZooKeeper of its own, by default. */
@@ -46,9 +51,14 @@ public final class RegentCluster implements AutoCloseable {
 
         private static final Set<String> SUPER_USERS = Set.of("admin", "broker");
 
+        private static final int LAST_PORT = 65_535;
+
         private final Map<String, String> properties = new LinkedHashMap<>();
+        private final Map<String, TopicPlan> topics = new HashMap<>();
         private int brokers = 3;
         private Optional<String> zookeeperConnect = Optional.empty();
+        private OptionalInt firstPort = OptionalInt.empty();
+        private OptionalInt zookeeperPort = OptionalInt.empty();
 
         private Optional<Set<String>> users = Optional.empty();
 
@@ -76,6 +86,79 @@ public final class RegentCluster implements AutoCloseable {
             OwnProperties.requireOther(key);
             properties.put(key, Objects.requireNonNull(value, key));
             return this;
+        }
+
+        /** Creates a topic at the start, with the brokers' defaults. A later call with the same name replaces an earlier one. */
+        public Builder topic(String name) {
+            return topic(name, new TopicPlan(Optional.empty(), Optional.empty(), Map.of()));
+        }
+
+        /**
+         * As {@link #topic(String)}, with this many partitions.
+         *
+         * @throws IllegalArgumentException if that is less than 1
+         */
+        public Builder topic(String name, int partitions) {
+            return topic(name, new TopicPlan(Optional.of(partitions), Optional.empty(), Map.of()));
+        }
+
+        /**
+         * As {@link #topic(String, int)}, with this replication factor.
+         *
+         * @throws IllegalArgumentException if a number is less than 1
+         */
+        public Builder topic(String name, int partitions, int replicationFactor) {
+            return topic(name, partitions, replicationFactor, Map.of());
+        }
+
+        /**
+         * As {@link #topic(String, int, int)}, with settings of the topic, such as {@code cleanup.policy}.
+         *
+         * @throws IllegalArgumentException if a number is less than 1
+         */
+        public Builder topic(String name, int partitions, int replicationFactor, Map<String, String> settings) {
+            if (replicationFactor < 1 || replicationFactor > Short.MAX_VALUE) {
+                throw new IllegalArgumentException("the replication factor of topic " + name
+                        + " must be from 1 to the number of brokers, not " + replicationFactor);
+            }
+            return topic(
+                    name, new TopicPlan(Optional.of(partitions), Optional.of((short) replicationFactor), settings));
+        }
+
+        private Builder topic(String name, TopicPlan topic) {
+            if (topic.partitions().filter(count -> count < 1).isPresent()) {
+                throw new IllegalArgumentException("topic " + name + " needs at least one partition, not "
+                        + topic.partitions().orElseThrow());
+            }
+            topics.put(Objects.requireNonNull(name, "the topic's name"), topic);
+            return this;
+        }
+
+        /**
+         * Broker 1 listens on this port, broker 2 on the next, and so on. By default, the ports are random.
+         *
+         * @throws IllegalArgumentException if it is not from 1 to 65535
+         */
+        public Builder firstPort(int port) {
+            firstPort = requirePort(port);
+            return this;
+        }
+
+        /**
+         * The cluster's own ZooKeeper listens on this port. By default, it is random.
+         *
+         * @throws IllegalArgumentException if it is not from 1 to 65535
+         */
+        public Builder zookeeperPort(int port) {
+            zookeeperPort = requirePort(port);
+            return this;
+        }
+
+        private static OptionalInt requirePort(int port) {
+            if (port < 1 || port > LAST_PORT) {
+                throw new IllegalArgumentException("a port must be from 1 to " + LAST_PORT + ", not " + port);
+            }
+            return OptionalInt.of(port);
         }
 
         /**
@@ -111,15 +194,35 @@ public final class RegentCluster implements AutoCloseable {
 
         /**
          * Starts the cluster. When this returns, every broker knows all others, so that a topic with a replica on each can be created
-         * and written at once.
+         * and written at once, and the topics of {@link #topic} have their leaders.
          *
-         * @throws IllegalArgumentException if a property is wrong, with the broker's own message
-         * @throws IllegalStateException if a broker cannot start, with its own reason, such as an unreachable ZooKeeper. Nothing is
+         * @throws IllegalArgumentException if a property or a topic is wrong, with the broker's own message, or the ports contradict each other
+         * @throws IllegalStateException if a broker cannot start, with the reason, such as a port that is taken. Nothing is
          *     left of the cluster in either case.
          */
         public RegentCluster start() {
-            return new RegentCluster(
-                    BrokerClasses.start(new ClusterPlan(brokers, properties, zookeeperConnect, users)));
+            return new RegentCluster(plan(), false);
+        }
+
+        ClusterPlan plan() {
+            if (zookeeperPort.isPresent() && zookeeperConnect.isPresent()) {
+                throw new IllegalArgumentException(
+                        "zookeeperPort(...) is for the cluster's own ZooKeeper, and with zookeeper(...) it has none");
+            }
+            firstPort.ifPresent(this::checkBrokerPorts);
+            return new ClusterPlan(brokers, properties, zookeeperConnect, users, topics, firstPort, zookeeperPort);
+        }
+
+        private void checkBrokerPorts(int first) {
+            long last = (long) first + brokers - 1;
+            String range = "with firstPort(" + first + ") the brokers need the ports up to " + last;
+            if (last > LAST_PORT) {
+                throw new IllegalArgumentException(range + ", but the highest port is " + LAST_PORT);
+            }
+            if (zookeeperPort.stream().anyMatch(port -> port >= first && port <= last)) {
+                throw new IllegalArgumentException(
+                        range + ", so zookeeperPort(" + zookeeperPort.getAsInt() + ") is among them");
+            }
         }
     }
 
@@ -192,6 +295,16 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
+     * Shuts a broker down as SIGTERM does: its leaders move to other in-sync replicas first, and its logs are closed cleanly. Returns when
+     * all others know that it has left. A partition without another in-sync replica has no leader afterwards.
+     *
+     * @throws IllegalStateException if the broker is down, or hangs
+     */
+    public void stop(int brokerId) {
+        running().stop(brokerId);
+    }
+
+    /**
      * Makes a broker hang, as SIGSTOP does to its process. New connections are accepted, but no request or response is sent, and its ZooKeeper session expires after {@code zookeeper.session.timeout.ms}. Only what needs neither the network nor a
      * clock still runs inside.
      *
@@ -202,7 +315,7 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Brings a broker back: one that was killed starts, and one that hangs continues as after SIGCONT. Returns when all others know it.
+     * Brings a broker back: one that was killed or stopped starts, and one that hangs continues as after SIGCONT. Returns when all others know it.
      *
      * @throws IllegalStateException if the broker runs, or cannot start
      */
@@ -212,10 +325,22 @@ public final class RegentCluster implements AutoCloseable {
 
     /**
      * Ends all brokers, and the ZooKeeper if the cluster started it. No thread, file, port or MBean of theirs is left. A second call does
-     * nothing.
+     * nothing, and neither does a call on a cluster of {@link RegentExtension#shared}, which other tests still need.
      */
     @Override
     public void close() {
+        if (!shared) {
+            end();
+        }
+    }
+
+    /** Brings back every broker that is down or hangs. */
+    void restore() {
+        running().restore();
+    }
+
+    /** Closes even a shared cluster. */
+    void end() {
         Optional.ofNullable(running.getAndSet(null)).ifPresent(RunningCluster::close);
     }
 }

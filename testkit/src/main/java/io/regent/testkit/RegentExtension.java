@@ -1,6 +1,5 @@
 package io.regent.testkit;
 
-import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -28,65 +27,78 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * static final RegentExtension REGENT =
  *         new RegentExtension(RegentCluster.builder().brokers(1).property("num.partitions", "6"));
  * }</pre>
+ *
+ * <p>{@link #shared} gives all classes one cluster. Thread-safe.
  */
 public final class RegentExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
-    private final RegentCluster.Builder builder;
-    private volatile Optional<Shared> current = Optional.empty();
-
-    /** @param scope the id of the test or the class with which the cluster ends */
-    private record Shared(RegentCluster cluster, String scope) {}
+    private final ClusterHolder holder;
 
     /** Three brokers with the default settings. */
     public RegentExtension() {
         this(RegentCluster.builder());
     }
 
-    /** @param builder starts each cluster */
+    /** @param builder describes each cluster */
     public RegentExtension(RegentCluster.Builder builder) {
-        this.builder = builder;
+        this(ClusterHolder.own(builder::plan));
+    }
+
+    private RegentExtension(ClusterHolder holder) {
+        this.holder = holder;
+    }
+
+    /** As {@link #shared(RegentCluster.Builder)}, for three brokers with the default settings. */
+    public static RegentExtension shared() {
+        return shared(RegentCluster.builder());
+    }
+
+    /**
+     * An extension whose cluster lasts until the end of the JUnit run. All such extensions whose builders have equal settings have the
+     * same cluster.
+     *
+     * <p>Topics, records and groups stay from class to class. Brokers that a class has left down or hanging are started before the next
+     * class, unless another one uses the cluster at that time.
+     */
+    public static RegentExtension shared(RegentCluster.Builder builder) {
+        return new RegentExtension(ClusterHolder.shared(builder.plan()));
+    }
+
+    /**
+     * The cluster that tests get as a parameter. Starts it if JUnit has not called this extension yet, so that other extensions and
+     * Spring's {@code @DynamicPropertySource} may call this in any order.
+     */
+    public RegentCluster cluster() {
+        return holder.cluster();
     }
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        startOnce(context);
+        holder.enter(context.getUniqueId());
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        startOnce(context);
-    }
-
-    private void startOnce(ExtensionContext context) {
-        if (current.isEmpty()) {
-            current = Optional.of(new Shared(builder.start(), context.getUniqueId()));
-        }
+        holder.enter(context.getUniqueId());
     }
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return current.isPresent() && parameter.getParameter().getType() == RegentCluster.class;
+        return parameter.getParameter().getType() == RegentCluster.class;
     }
 
     @Override
     public RegentCluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return current.orElseThrow().cluster();
+        return cluster();
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        endWith(context);
+        holder.leave(context.getUniqueId());
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        endWith(context);
-    }
-
-    private void endWith(ExtensionContext context) {
-        current.filter(shared -> shared.scope().equals(context.getUniqueId())).ifPresent(shared -> {
-            current = Optional.empty();
-            shared.cluster().close();
-        });
+        holder.leave(context.getUniqueId());
     }
 }

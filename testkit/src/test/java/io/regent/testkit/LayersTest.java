@@ -26,5 +26,5 @@ class LayersTest {
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "io.regent.testkit", "io.regent.testkit.internal", "java..", "org.junit..", "org.slf4j");
+                    "io.regent.testkit", "io.regent.testkit.internal", "java..", "org.junit..", "org.slf4j..");
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,6 +90,44 @@ class RegentClusterTest {
     }
 
     @Test
+    void aStoppedControllerHasHandedOverItsLeadersWhenStopReturns() throws Exception {
+        try (RegentCluster cluster = RegentCluster.builder().topic(TOPIC, 6).start()) {
+            int stopped = cluster.controllerId();
+
+            cluster.stop(stopped);
+
+            try (Admin admin = admin(cluster)) {
+                assertThat(describe(admin).partitions()).allSatisfy(partition -> {
+                    assertThat(partition.leader().id()).isPositive().isNotEqualTo(stopped);
+                    assertThat(ids(partition.isr())).hasSize(2).doesNotContain(stopped);
+                });
+                assertThat(cluster.controllerId()).isNotEqualTo(stopped);
+                cluster.start(stopped);
+                awaitInSync(admin, 3);
+            }
+        }
+    }
+
+    /** With a kill, the broker is gone first and the leaders move afterwards. */
+    @Test
+    void leadersMoveWhileTheStoppingBrokerIsStillLive() throws Exception {
+        try (RegentCluster cluster =
+                        RegentCluster.builder().brokers(2).topic(TOPIC, 2).start();
+                Admin admin = admin(cluster)) {
+            int stopping = 3 - cluster.controllerId();
+            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> cluster.stop(stopping));
+
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(5))
+                    .ignoreExceptions()
+                    .until(() -> describe(admin).partitions().stream()
+                            .allMatch(partition -> partition.leader().id() != stopping
+                                    && partition.replicas().stream().noneMatch(Node::isEmpty)));
+            stop.join();
+        }
+    }
+
+    @Test
     void aClusterWhoseBrokersAllDiedHasItsRecordsWhenTheyStart() throws Exception {
         try (RegentCluster cluster = RegentCluster.builder().brokers(2).start()) {
             write(cluster);
@@ -146,9 +185,11 @@ class RegentClusterTest {
             refused(() -> cluster.start(1), "broker 1 is already running");
             cluster.hang(1);
             refused(() -> cluster.hang(1), "broker 1 is already hanging");
+            refused(() -> cluster.stop(1), "broker 1 is hanging; resume it with start(...), or use kill(...)");
             cluster.kill(1);
             refused(() -> cluster.kill(1), "broker 1 is down");
             refused(() -> cluster.hang(1), "broker 1 is down");
+            refused(() -> cluster.stop(1), "broker 1 is down");
             cluster.start(1);
             cluster.kill(1);
         }
@@ -181,7 +222,8 @@ class RegentClusterTest {
     void aClusterUsesAGivenZooKeeperAndLeavesItsTopicsThere() throws Exception {
         try (RegentCluster other = RegentCluster.builder().brokers(1).start()) {
             String connect = other.zookeeperConnect() + "/mine";
-            RegentCluster.Builder builder = RegentCluster.builder().brokers(1).zookeeper(connect);
+            RegentCluster.Builder builder =
+                    RegentCluster.builder().brokers(1).zookeeper(connect).topic(TOPIC);
             try (RegentCluster cluster = builder.start()) {
                 assertThat(cluster.zookeeperConnect()).isEqualTo(connect);
                 write(cluster);

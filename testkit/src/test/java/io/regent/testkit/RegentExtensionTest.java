@@ -8,8 +8,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -50,6 +52,26 @@ class RegentExtensionTest {
         @AfterAll
         static void afterAll(RegentCluster cluster) {
             assertThat(cluster.controllerId()).isEqualTo(1);
+        }
+    }
+
+    @Nested
+    class AskedBeforeJUnitCallsIt {
+        private static final Set<RegentCluster> SEEN = new HashSet<>();
+
+        @Order(2)
+        @RegisterExtension
+        static final RegentExtension REGENT =
+                new RegentExtension(RegentCluster.builder().brokers(1));
+
+        @Order(1)
+        @RegisterExtension
+        static final BeforeAllCallback EARLIER = context -> SEEN.add(REGENT.cluster());
+
+        @Test
+        void testsGetTheClusterThatAnEarlierExtensionGot(RegentCluster cluster) {
+            assertThat(SEEN).containsExactly(cluster);
+            assertThat(REGENT.cluster()).isSameAs(cluster);
         }
     }
 

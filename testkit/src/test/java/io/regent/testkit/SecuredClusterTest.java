@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import javax.security.auth.login.Configuration;
 import org.apache.kafka.clients.admin.Admin;
@@ -67,7 +66,8 @@ class SecuredClusterTest {
     void brokersWithTheirOwnCopyOfKafkaAcceptLoginsAndLeaveTheProvidersOfTheTest() throws Exception {
         // Registers the SCRAM of the test's copy first.
         var unused = new ScramLoginModule();
-        ClusterPlan plan = new ClusterPlan(2, Map.of(), Optional.empty(), Optional.of(Set.of()));
+        ClusterPlan plan =
+                RegentCluster.builder().brokers(2).secure().topic("orders").plan();
         // Stays open: the brokers' shutdown hook loads classes from it.
         ClassLoader libraries = new OwnLibraries();
         try (RunningCluster cluster = (RunningCluster) libraries
@@ -78,6 +78,7 @@ class SecuredClusterTest {
             properties.put("bootstrap.servers", cluster.bootstrapServers());
             try (Admin admin = Admin.create(properties)) {
                 assertThat(admin.describeCluster().nodes().get()).hasSize(2);
+                assertThat(admin.listTopics().names().get()).containsExactly("orders");
             }
         }
         assertThat(Security.getProviders())
@@ -102,7 +103,7 @@ class SecuredClusterTest {
         admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
     }
 
-    /** Loads the class path a second time, sharing what {@link LibraryLoader} shares. */
+    /** Loads the class path a second time, sharing the log and what {@link LibraryLoader} shares. */
     private static final class OwnLibraries extends URLClassLoader {
         private static final Pattern SHARED =
                 Pattern.compile("io\\.regent\\.testkit\\.internal\\.[^.]+|org\\.slf4j\\..*");

@@ -25,11 +25,17 @@ public interface RunningCluster extends AutoCloseable {
     /** Ends a broker as the death of its process would. */
     void kill(int brokerId);
 
+    /** Shuts a broker down after its leaders have moved. Returns when all others know that. */
+    void stop(int brokerId);
+
     /** Lets a broker hang. */
     void hang(int brokerId);
 
-    /** Starts a broker that was killed, or resumes one that hangs. Returns when all others know it. */
+    /** Starts a broker that is down, or resumes one that hangs. Returns when all others know it. */
     void start(int brokerId);
+
+    /** Does {@link #start} with every broker that is down or hangs. */
+    void restore();
 
     /** Ends everything and removes all files. */
     @Override

@@ -6,6 +6,7 @@ import io.regent.broker.security.local.LocalSecurity;
 import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.testkit.internal.ClusterPlan;
 import io.regent.testkit.internal.RunningCluster;
+import io.regent.testkit.internal.TopicPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.curator.test.TestingServer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
@@ -60,12 +64,16 @@ public final class EmbeddedCluster implements RunningCluster {
 
     /** Starts the cluster. Returns when it serves. Leaves nothing behind when that fails. */
     public EmbeddedCluster(ClusterPlan plan) throws IOException {
+        BrokerLog.applySwitch();
         dir = Files.createTempDirectory(
                 "regent-testkit-" + ProcessHandle.current().pid() + "-");
         OPEN.add(this);
         try {
             Startup.during(() -> startAll(plan));
             awaitBrokers();
+            if (!plan.topics().isEmpty()) {
+                Startup.during(() -> createTopics(plan.topics()));
+            }
         } catch (RuntimeException | Error e) {
             close();
             throw e;
@@ -73,19 +81,42 @@ public final class EmbeddedCluster implements RunningCluster {
     }
 
     private void startAll(ClusterPlan plan) {
+        // The fixed ports come first, so that no random one takes them.
+        Optional<Integer> fixedZooKeeperPort = plan.zookeeperPort().stream()
+                .mapToObj(port -> ports.fixed(port, "ZooKeeper", "zookeeperPort(...)"))
+                .findAny();
+        List<Integer> brokerPorts = IntStream.rangeClosed(1, plan.brokers())
+                .mapToObj(id -> reservePort(plan, id))
+                .toList();
         if (plan.zookeeperConnect().isEmpty()) {
             // A thousand classes that every broker needs. They take one processor as long as ZooKeeper takes another.
             THREADS.execute(ApiKeys.PRODUCE::latestVersion);
-            zooKeeper = Optional.of(EmbeddedZooKeeper.start(ports.next(), dir.resolve("zookeeper")));
+            zooKeeper = Optional.of(
+                    EmbeddedZooKeeper.start(fixedZooKeeperPort.orElseGet(ports::next), dir.resolve("zookeeper")));
         }
         zookeeperConnect =
                 plan.zookeeperConnect().orElseGet(() -> zooKeeper.orElseThrow().getConnectString());
         security = plan.users().map(users -> secure(users, plan.properties()));
         for (int id = 1; id <= plan.brokers(); id++) {
-            int port = ports.next();
+            int port = brokerPorts.get(id - 1);
             nodes.put(id, new Node(id, port, properties(plan, id, port)));
         }
         withAllNodes(Node::start);
+    }
+
+    private int reservePort(ClusterPlan plan, int id) {
+        return plan.firstPort().isPresent()
+                ? ports.fixed(plan.firstPort().getAsInt() + id - 1, "broker " + id, "firstPort(...)")
+                : ports.next();
+    }
+
+    /** Returns when a client finds the leaders, whichever broker it asks. */
+    private void createTopics(Map<String, TopicPlan> topics) {
+        Map<String, Object> client = new HashMap<>(clientSettings(Optional.empty()));
+        client.put("bootstrap.servers", bootstrapServers());
+        client.put("client.id", "regent-testkit");
+        List<TopicPartition> partitions = FirstTopics.create(topics, client);
+        awaitAll("all brokers to know the topics", broker -> partitions.stream().allMatch(broker::knowsLeaderOf));
     }
 
     /** The cluster's own ZooKeeper stays without TLS and a login: its server takes both only from settings of the whole JVM. */
@@ -121,9 +152,9 @@ public final class EmbeddedCluster implements RunningCluster {
                 "6000",
                 "log.cleaner.dedupe.buffer.size",
                 "2097152",
-                // Brokers stop only with the whole cluster, when there is nobody to lead in their place.
-                "controlled.shutdown.enable",
-                "false"));
+                // The last in-sync replica cannot hand over, and stops only after all attempts.
+                "controlled.shutdown.retry.backoff.ms",
+                "1000"));
         // A test may start only some of the brokers that it has killed.
         properties.put("regent.leader.recovery.timeout.ms", "6000");
         security.map(LocalSecurity::brokerSettings).ifPresent(properties::putAll);
@@ -157,6 +188,13 @@ public final class EmbeddedCluster implements RunningCluster {
                     .filter(all -> answering.stream()
                             .allMatch(broker -> broker.liveBrokerIds().containsAll(all)));
         });
+    }
+
+    private void awaitAll(String wanted, Predicate<BrokerServer> condition) {
+        await(
+                wanted,
+                () -> Optional.of(answering())
+                        .filter(brokers -> brokers.stream().allMatch(condition)));
     }
 
     private List<BrokerServer> answering() {
@@ -234,6 +272,16 @@ public final class EmbeddedCluster implements RunningCluster {
     }
 
     @Override
+    public void stop(int id) {
+        Node node = node(id);
+        node.stop();
+        // Another thread may start it again meanwhile.
+        awaitAll(
+                "all brokers to notice the stop of broker " + id,
+                broker -> !node.isDown() || !broker.liveBrokerIds().contains(id));
+    }
+
+    @Override
     public void hang(int id) {
         node(id).hang();
     }
@@ -242,6 +290,12 @@ public final class EmbeddedCluster implements RunningCluster {
     public void start(int id) {
         Node node = node(id);
         Startup.during(node::start);
+        awaitBrokers();
+    }
+
+    @Override
+    public void restore() {
+        Startup.during(() -> withAllNodes(Node::restore));
         awaitBrokers();
     }
 

@@ -64,11 +64,27 @@ final class Node {
         }
     }
 
+    /** Starts the broker unless it responds. */
+    synchronized void restore() {
+        if (answering().isEmpty()) {
+            start();
+        }
+    }
+
     synchronized void kill() {
         BrokerServer killed = running();
         server = Optional.empty();
         hangs = false;
         killed.kill();
+    }
+
+    synchronized void stop() {
+        if (hangs) {
+            throw new IllegalStateException(
+                    "broker " + id + " is hanging; resume it with start(...), or use kill(...)");
+        }
+        running().shutdown();
+        server = Optional.empty();
     }
 
     synchronized void hang() {
@@ -86,7 +102,7 @@ final class Node {
     /** Stops the broker permanently. */
     synchronized void close() {
         closed = true;
-        server.ifPresent(BrokerServer::shutdown);
+        server.ifPresent(BrokerServer::shutdownWithCluster);
         server = Optional.empty();
     }
 }

@@ -38,6 +38,21 @@ final class ReservedPorts implements AutoCloseable {
         throw new IllegalStateException("no free TCP port was found on the loopback address");
     }
 
+    /**
+     * Reserves the port that the user has chosen.
+     *
+     * @param server who is to listen on it
+     * @param method the builder's, by which it was chosen
+     * @throws IllegalStateException if it is taken
+     */
+    int fixed(int port, String server, String method) {
+        if (!reserve(port)) {
+            throw new IllegalStateException(server + " cannot listen on 127.0.0.1:" + port
+                    + ": another program or cluster has that port. Choose another with " + method);
+        }
+        return port;
+    }
+
     /** Returns false if the port is reserved already, or a server listens on it. */
     boolean reserve(int port) {
         try {

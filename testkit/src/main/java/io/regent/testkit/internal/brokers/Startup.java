@@ -7,13 +7,20 @@ import java.util.Map;
 final class Startup {
     private static final Map<String, String> PROPERTIES = Map.of(
             // It gains milliseconds at a failover, and keeps the processors busy for seconds after the start.
-            "regent.no.warm.up", "true",
+            "regent.no.warm.up",
+            "true",
             // Nothing here has to survive a power cut.
-            "zookeeper.forceSync", "no",
+            "zookeeper.forceSync",
+            "no",
+            // Without a limit, ZooKeeper warns. No test comes near this one.
+            "zookeeper.maxCnxns",
+            "100000",
             // It loads hundreds of classes.
-            "io.netty.jfr.enabled", "false",
+            "io.netty.jfr.enabled",
+            "false",
             // The JVM would print warnings.
-            "io.netty.transport.noNative", "true");
+            "io.netty.transport.noNative",
+            "true");
 
     private Startup() {}
 

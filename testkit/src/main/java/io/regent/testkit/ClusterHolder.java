@@ -1,0 +1,68 @@
+package io.regent.testkit;
+
+import io.regent.testkit.internal.ClusterPlan;
+import io.regent.testkit.internal.RunEnd;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Starts a cluster when it is first needed, and knows which test classes and tests use it. Thread-safe. */
+final class ClusterHolder {
+    private static final Map<ClusterPlan, ClusterHolder> SHARED = new ConcurrentHashMap<>();
+
+    private final Supplier<ClusterPlan> plan;
+    private final boolean shared;
+    private final Set<String> users = new HashSet<>();
+    private Optional<RegentCluster> current = Optional.empty();
+
+    private ClusterHolder(Supplier<ClusterPlan> plan, boolean shared) {
+        this.plan = plan;
+        this.shared = shared;
+    }
+
+    /** Its cluster ends when the last user leaves. */
+    static ClusterHolder own(Supplier<ClusterPlan> plan) {
+        return new ClusterHolder(plan, false);
+    }
+
+    /** The one holder of all equal plans. Its cluster ends with the JUnit run. */
+    static ClusterHolder shared(ClusterPlan plan) {
+        return SHARED.computeIfAbsent(plan, key -> new ClusterHolder(() -> key, true));
+    }
+
+    synchronized RegentCluster cluster() {
+        if (current.isEmpty()) {
+            current = Optional.of(new RegentCluster(plan.get(), shared));
+            if (shared) {
+                RunEnd.add(this::end);
+            }
+        }
+        return current.orElseThrow();
+    }
+
+    /** @param user JUnit's id of a class or a test */
+    synchronized void enter(String user) {
+        // While there are other users, a broker may be down on purpose.
+        boolean mayRestore = shared && users.isEmpty() && current.isPresent();
+        users.add(user);
+        RegentCluster cluster = cluster();
+        if (mayRestore) {
+            cluster.restore();
+        }
+    }
+
+    synchronized void leave(String user) {
+        if (users.remove(user) && users.isEmpty() && !shared) {
+            end();
+        }
+    }
+
+    private synchronized void end() {
+        Optional<RegentCluster> ending = current;
+        current = Optional.empty();
+        ending.ifPresent(RegentCluster::end);
+    }
+}

@@ -88,10 +88,15 @@ public final class Browser implements AutoCloseable {
     /** Opens a page in a window of this size, in pixels. */
     public void open(String url, int width, int height) {
         driver.manage().window().setSize(new Dimension(width, height));
+        resize(width, height);
+        driver.get(url);
+    }
+
+    /** Changes the size that the open page has, in pixels. */
+    public void resize(int width, int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
-        driver.get(url);
     }
 
     /** Has pages believe that the system is set to {@code light} or {@code dark}. */

@@ -1,5 +1,5 @@
 // Draws what happened to several things over the same time: one lane for each.
-'use strict';
+import { duration } from './units.js';
 
 const SVG = 'http://www.w3.org/2000/svg';
 
@@ -10,7 +10,7 @@ const SVG = 'http://www.w3.org/2000/svg';
  * lanes: [{name, bars: [{from, to, kind, text}]}], kind being a class of style.css
  * marks: [milliseconds] of vertical lines through all lanes
  */
-function drawLanes(svg, { from, to, lanes, marks }) {
+export function drawLanes(svg, { from, to, lanes, marks }) {
   const width = Math.max(320, Math.min(1040, svg.parentElement.clientWidth - 28));
   const left = 92, right = 16, row = 26, top = 14;
   const x = ms => left + (Math.min(Math.max(ms, from), to) - from) / (to - from) * (width - left - right);
@@ -46,10 +46,4 @@ function drawLanes(svg, { from, to, lanes, marks }) {
 function niceStep(least) {
   const power = 10 ** Math.floor(Math.log10(Math.max(1, least)));
   return [1, 2, 5, 10].map(factor => factor * power).find(step => step >= least);
-}
-
-function duration(ms) {
-  return Math.abs(ms) < 1000 ? `${Math.round(ms)} ms`
-    : Math.abs(ms) < 120000 ? `${(ms / 1000).toLocaleString('en', { maximumFractionDigits: 1 })} s`
-    : `${Math.round(ms / 60000)} min`;
 }

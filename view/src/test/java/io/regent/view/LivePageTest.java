@@ -15,7 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.awaitility.Awaitility;
@@ -24,10 +29,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.By;
+import org.openqa.selenium.JavascriptException;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.interactions.Actions;
 
 /** The live page in Chromium, over a cluster that the test plays. */
 class LivePageTest {
@@ -68,46 +74,212 @@ class LivePageTest {
     private static void await(String selector, String text) {
         Awaitility.await(selector + " shows " + text)
                 .atMost(SOON)
+                .ignoreException(JavascriptException.class)
                 .untilAsserted(() -> assertThat(browser.text(selector)).contains(text));
     }
 
     /** Twelve partitions on three brokers, led in turn. */
     private static List<UpdateMetadataPartitionState> orders(int... live) {
-        List<Integer> ids = Arrays.stream(live).boxed().toList();
+        return partitions("orders", 12, Arrays.stream(live).boxed().toList());
+    }
+
+    private static List<UpdateMetadataPartitionState> partitions(String topic, int count, List<Integer> live) {
         List<UpdateMetadataPartitionState> states = new ArrayList<>();
-        for (int partition = 0; partition < 12; partition++) {
+        for (int partition = 0; partition < count; partition++) {
             List<Integer> replicas = List.of(partition % 3 + 1, (partition + 1) % 3 + 1, (partition + 2) % 3 + 1);
-            List<Integer> isr = replicas.stream().filter(ids::contains).toList();
-            states.add(state("orders", partition, isr.getFirst(), isr, replicas));
+            List<Integer> isr = replicas.stream().filter(live::contains).toList();
+            states.add(state(topic, partition, isr.getFirst(), isr, replicas));
         }
         return states;
     }
 
-    @ParameterizedTest
-    @CsvSource({"400, dark", "1400, light"})
-    void everythingFitsIntoTheWindow(int width, String colours) {
-        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
+    /** Three brokers with the topics and groups of a small shop. */
+    private void announceShop(int... live) {
+        List<Integer> ids = Arrays.stream(live).boxed().toList();
+        List<UpdateMetadataPartitionState> states = new ArrayList<>(partitions("orders", 12, ids));
+        states.addAll(partitions("customer-addresses.v2", 3, ids));
+        states.addAll(partitions(FakeBrokers.OFFSETS, 50, ids));
+        cluster.announce(ids, states);
+    }
+
+    private void openShop() {
+        cluster.configure(
+                "orders",
+                Map.of("min.insync.replicas", "2", "retention.ms", "604800000", "segment.bytes", "100000000"));
+        cluster.configure("customer-addresses.v2", Map.of("cleanup.policy", "compact"));
+        cluster.configure(FakeBrokers.OFFSETS, Map.of());
+        cluster.operations = Optional.of(SampleOperations.IDLE);
+        for (int partition = 0; partition < 12; partition++) {
+            cluster.brokers.logs.put(
+                    new TopicPartition("orders", partition), new FakeBrokers.Log(0, 250_000, 30_000_000));
+        }
+        announceShop(1, 2, 3);
+    }
+
+    private void addGroup(String id, long committed) {
+        List<TopicPartition> read = IntStream.range(0, 4)
+                .mapToObj(number -> new TopicPartition("orders", number))
+                .toList();
+        cluster.brokers.groups.put(
+                id,
+                new FakeBrokers.StoredGroup(
+                        read.stream().collect(Collectors.toMap(partition -> partition, partition -> committed)),
+                        Map.of("worker-1", read.subList(0, 2), "worker-2", read.subList(2, 4))));
+    }
+
+    private static void click(String selector) {
+        Awaitility.await(selector)
+                .atMost(SOON)
+                .until(() ->
+                        !browser.driver().findElements(By.cssSelector(selector)).isEmpty());
+        browser.driver().findElement(By.cssSelector(selector)).click();
+    }
+
+    /** Looks at the page as on a desktop in light colours, and as on a phone in dark ones. */
+    private static void assertReadable(String state) {
+        for (int width : List.of(1400, 400)) {
+            browser.prefer(width == 400 ? "dark" : "light");
+            browser.resize(width, 900);
+            browser.resize(
+                    width,
+                    ((Long) browser.driver().executeScript("return document.documentElement.scrollHeight")).intValue());
+            // The drawing follows the width with the next refresh.
+            Awaitility.await()
+                    .atMost(SOON)
+                    .until(
+                            () -> (Boolean)
+                                    browser.driver()
+                                            .executeScript(
+                                                    "const svg = document.getElementById('lanes'); return !svg.checkVisibility() || Math.abs(svg.viewBox.baseVal.width - svg.clientWidth) < 20"));
+            browser.screenshot(SCREENSHOTS.resolve(state + "-" + width + ".png"));
+            assertThat(browser.layoutFaults()).as("at %d px", width).isEmpty();
+            assertThat(browser.brokenWords()).as("at %d px", width).isEmpty();
+        }
+    }
+
+    @Test
+    void aHealthyClusterHasARowForEachTopicWithInternalOnesLast() {
+        openShop();
+        addGroup("billing", 250_000);
+        browser.open(endpoint.url(), 1400, 900);
+
+        await("#verdict", "Broker 1 is the controller. All partitions are healthy.");
+        await("#topics [data-key=orders]", "360 MB");
+        await("#groups", "billing");
+        await("[data-broker='2']", "500 MB free of 1 GB");
+        assertThat(browser.driver().findElements(By.cssSelector("#topics .opener")))
+                .extracting(WebElement::getText)
+                .containsExactly("customer-addresses.v2", "orders", FakeBrokers.OFFSETS);
+        assertThat(browser.text("#changes")).doesNotContain(FakeBrokers.OFFSETS);
+        assertReadable("healthy");
+    }
+
+    @Test
+    void anUnreachableZooKeeperIsTheHeadlineAndNothingIsCalledHealthy() {
+        openShop();
+        browser.open(endpoint.url(), 1400, 900);
+        await("#verdict", "All partitions are healthy.");
+
+        cluster.zooKeeperUnreachableSinceMs = OptionalLong.of(System.currentTimeMillis() - 180_000);
+        cluster.die(2);
+
+        await("#verdict", "Broker 2 is not responding.");
+        assertThat(browser.text("#verdict"))
+                .startsWith("ZooKeeper has been unreachable since")
+                .contains("No failover is possible.")
+                .doesNotContain("healthy");
+        assertThat(browser.text("#explanations")).contains("for 3 min");
+        assertThat(browser.text("#facts")).contains("2 of 3 brokers live");
+        assertReadable("zookeeper-dead");
+    }
+
+    @Test
+    void partitionsThatRefuseWritesAreInTheHeadlineAndInTheRowOfTheirTopic() {
+        openShop();
+        cluster.die(3);
+        announceShop(1);
+        browser.open(endpoint.url(), 1400, 900);
+
+        await("#verdict", "53 more partitions under-replicated.");
+        assertThat(browser.text("#verdict"))
+                .startsWith("12 partitions refuse writes with acks=all.")
+                .contains("Brokers 2, 3 are down.");
+        await("#topics tbody tr", "12 refusing writes");
+        click("#topics .opener");
+        await("#topics .details", "refuses writes, needs 2 in sync");
+        assertThat(browser.text("#topics .settings")).contains("retention.ms = 604800000 (7 days)", "(100 MB)");
+        assertThat(browser.text("#failover-title")).containsPattern("at .*\\d\\d:\\d\\d:\\d\\d");
+        assertReadable("below-min-isr");
+    }
+
+    @Test
+    void aLaggingGroupComesFirstAndOpensToItsMembersAndPartitions() {
+        openShop();
+        addGroup("billing", 250_000);
+        addGroup("search-indexer", 100_000);
+        browser.open(endpoint.url(), 1400, 900);
+
+        await("#groups", "600,000");
+        click("#groups .opener");
+
+        await("#groups .details [data-key=orders-3]", "150,000");
+        assertThat(browser.text("#groups .details [data-key=worker-2]")).contains("client of worker-2", "10.0.0.7");
+        await("#facts", "lag 600,000 records");
+        assertReadable("lagging-group");
+    }
+
+    @Test
+    void aDrainAndLongNamesFitIntoTheWindow() {
+        openShop();
         cluster.announce(
                 List.of(1, 2, 3),
                 List.of(state("a-topic-with-a-very-long-name.".repeat(8), 0, 1, List.of(1), List.of(1, 2, 3))));
-        cluster.reassignments =
-                List.of(new Reassignment("orders", 1, List.of(3), List.of(1), 300_000_000, 700_000_000, List.of()));
+        cluster.reassignments = List.of(
+                new Reassignment("orders", 1, List.of(3), List.of(1), 300_000_000, 700_000_000, List.of()),
+                new Reassignment("orders", 5, List.of(2), List.of(1), 2_606_795, 37_793_040, List.of(2)));
         cluster.transactions = List.of(new OpenTransaction("payments-".repeat(9), "Ongoing", 1, 60_000, 3));
         cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.die(2);
         cluster.elect(3);
         cluster.announce(List.of(1, 3), List.of());
-        cluster.announce(List.of(1, 3), orders(1, 3));
+        announceShop(1, 3);
+        browser.open(endpoint.url(), 1400, 900);
 
-        browser.prefer(colours);
-        browser.open(endpoint.url(), width, 1800);
-        await("#verdict", "Broker 3 is the controller. 13 partitions under-replicated.");
+        await("#verdict", "66 partitions under-replicated.");
         await("#steps", "all partitions have a leader");
-        await("#reassignments", "300 MB of 1 GB");
+        await("#reassignments [data-key=orders-1]", "300 MB of 1 GB");
+        await("#reassignments [data-key=orders-5]", "2.61 MB of 40.4 MB");
+        await("#reassignments [data-key=orders-5]", "broker 2 is down");
         await("#plan-running", "orders-0");
+        await("#topics", "very-long-name");
+        assertReadable("drain");
+    }
 
-        browser.screenshot(SCREENSHOTS.resolve("live-" + width + "-" + colours + ".png"));
-        assertThat(browser.layoutFaults()).isEmpty();
+    @Test
+    void unevenLeadersGetARemark() {
+        List<Integer> all = List.of(1, 2, 3);
+        cluster.announce(
+                all,
+                IntStream.range(0, 112)
+                        .mapToObj(number -> state("orders", number, 1, all, all))
+                        .toList());
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("#verdict", "Leaders are uneven: broker 1 leads 112 of 112 partitions, broker 3 leads 0.");
+    }
+
+    @Test
+    void whatIsNotKnownYetIsNotShownAsNone() {
+        cluster.hangs = true;
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("#verdict", "The state of the cluster is not known yet.");
+        for (String part : List.of("#brokers", "#topics", "#groups", "#transactions", "#changes")) {
+            await(part, "Not known yet.");
+        }
+
+        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
+        await("#explanations", "Not known yet: the plan and the brokers’ marks; running reassignments.");
     }
 
     @Test
@@ -148,23 +320,33 @@ class LivePageTest {
         await("#facts", "2 of 3 brokers live");
         await("#facts", "12 partitions");
         await("#verdict", "12 partitions under-replicated");
-        await("[data-broker='1']", "leads 4, stores 12");
-        await("[data-broker='3']", "leads 8, stores 12");
+        await("[data-broker='1']", "4 of 12 partitions");
+        await("[data-broker='3']", "8 of 12 partitions");
+        await("[data-broker='3']", "preferred for 4, stores 12");
         await("[data-broker='2']", "down");
-        await("#range", "1 to 12 of 12");
+        await("#topics", "12 under-replicated");
     }
 
     @Test
-    void aTopicNamedLikeMarkupIsText() {
+    void namesWithMarkupOrInvisibleCharactersAreVisibleText() {
         String name = "<img src=x onerror=document.title='run'><script>document.title='run'</script>&amp;";
-        cluster.announce(List.of(1, 2), List.of(state(name, 0, 2, List.of(2), List.of(1, 2))));
-
+        cluster.announce(
+                List.of(1, 2),
+                List.of(
+                        state(name, 0, 2, List.of(2), List.of(1, 2)),
+                        state(FakeBrokers.OFFSETS, 0, 1, List.of(1), List.of(1))));
+        cluster.brokers.commit("a\u202Eb\n\u001b[31m&=", Map.of(new TopicPartition(name, 0), 0L));
         browser.open(endpoint.url(), 1000, 900);
 
-        await("#rows", name + "-0");
+        await("#groups", "a\\u{202E}b\\u{A}\\u{1B}[31m&=");
+        click("#groups .opener");
+        await("#groups .details", name + "-0");
+        await("#topics", name);
         await("#changes", name + "-0");
-        browser.driver().findElement(By.cssSelector("#rows button")).click();
+        click("#topics .opener");
+        click("#topics .details .link");
         await("#story", "new partition");
+
         assertThat(browser.text("#story-title")).isEqualTo(name + "-0");
         assertThat(browser.driver().findElements(By.cssSelector("main img, main script, dialog img, dialog script")))
                 .isEmpty();
@@ -189,43 +371,65 @@ class LivePageTest {
     }
 
     @Test
-    void theStoryOfAPartitionOpensAndClosesByKeyboard() {
-        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
-        cluster.announce(List.of(1, 3), orders(1, 3));
-        browser.open(endpoint.url(), 1000, 900);
-        await("#rows", "orders-0");
+    void openRowsAndTheFocusSurviveRefreshesAndAHistoryOpensByKeyboard() {
+        openShop();
+        browser.open(endpoint.url(), 400, 900);
+        await("#topics", "orders");
+        click("#topics-controls input");
+        press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER);
+        await("#topics .details", "partition 0");
+        press(Keys.TAB);
 
-        browser.driver().findElement(By.id("filter")).click();
-        browser.driver().switchTo().activeElement().sendKeys("orders", Keys.TAB);
-        browser.driver().switchTo().activeElement().sendKeys(Keys.TAB);
-        assertThat(browser.driver().switchTo().activeElement().getText()).isEqualTo("orders-0");
-        // The page is drawn again and again; the focus stays.
-        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
-        await("#facts", "3 of 3 brokers live");
-        browser.driver().switchTo().activeElement().sendKeys(Keys.ENTER);
-        await("#story", "broker 2 is down");
-        browser.driver().switchTo().activeElement().sendKeys(Keys.ESCAPE);
+        // The topic becomes the worst one, and moves to the top.
+        cluster.announce(List.of(1, 2, 3), orders(1, 3));
+        await("#topics tbody tr", "12 under-replicated");
 
+        assertThat(browser.driver().switchTo().activeElement().getText()).isEqualTo("partition 0");
+        press(Keys.ENTER);
+        await("#story", "broker 2 is no longer in sync");
+        assertThat(browser.brokenWords()).isEmpty();
+        press(Keys.ESCAPE);
         assertThat(browser.driver().findElement(By.id("story")).isDisplayed()).isFalse();
+        assertThat(browser.driver().switchTo().activeElement().getText()).isEqualTo("partition 0");
+    }
+
+    private static void press(Keys... keys) {
+        new Actions(browser.driver()).sendKeys(keys).perform();
     }
 
     @Test
-    void aLargeClusterDoesNotFreezeThePage() {
-        List<UpdateMetadataPartitionState> states = new ArrayList<>();
-        for (int partition = 0; partition < 200_000; partition++) {
-            states.add(state("topic-" + partition / 100, partition % 100, 1, List.of(1, 2), List.of(1, 2)));
+    void aLargeClusterIsFilteredAndPagedWithinASecond() {
+        List<UpdateMetadataPartitionState> states =
+                new ArrayList<>(partitions(FakeBrokers.OFFSETS, 50, List.of(1, 2, 3)));
+        for (int topic = 0; topic < 2_000; topic++) {
+            states.addAll(partitions("topic-" + topic, 100, List.of(1, 2, 3)));
         }
-        cluster.announce(List.of(1, 2), states);
+        cluster.announce(List.of(1, 2, 3), states);
+        for (int group = 0; group < 1_000; group++) {
+            cluster.brokers.commit("group-" + group, Map.of(new TopicPartition("topic-" + group, 0), 0L));
+        }
         browser.open(endpoint.url(), 1000, 900);
-        await("#range", "1 to 50 of 200,000");
+        await("#facts", "200,050 partitions");
+        await("#topics .pager", "1 to 20 of 2,001");
+        await("#groups .pager", "1 to 20 of 1,000");
 
-        browser.driver().findElement(By.id("filter")).sendKeys("topic-1999");
-        await("#range", "1 to 50 of 100");
-        browser.driver().findElement(By.id("on")).click();
-        await("#range", "51 to 100 of 100");
+        click("#groups .pager button:last-child");
+        await("#groups .pager", "21 to 40 of 1,000");
+        browser.driver().findElement(By.cssSelector("#topics-controls input")).sendKeys("topic-1999");
+        await("#topics tbody tr", "topic-1999");
+        click("#topics .opener");
+        click("#topics .details .pager button:last-child");
+        await("#topics .details .pager", "21 to 40 of 100");
 
         assertThat((Long) browser.driver().executeScript("return document.querySelectorAll('*').length"))
                 .isLessThan(1_500);
+        // The median, since a busy machine delays single responses.
+        Map<?, ?> mediansMs = (Map<?, ?>) browser.driver().executeScript("""
+                const byPath = Object.groupBy(performance.getEntriesByType('resource'), each => new URL(each.name).pathname);
+                return Object.fromEntries(Object.entries(byPath).filter(([path]) => path.startsWith('/cluster')).map(([path, all]) =>
+                  [path, Math.round(all.map(each => each.duration).sort((one, other) => one - other)[(all.length - 1) >> 1])]));""");
+        System.out.println("Median response times in ms: " + mediansMs);
+        assertThat(mediansMs.values()).hasSize(5).allMatch(ms -> (Long) ms < 1_000);
     }
 
     @Test
@@ -239,17 +443,17 @@ class LivePageTest {
         try {
             browser.open(endpoint.url(), 1000, 900);
 
-            await("#open-count", "2 open at this coordinator, 1 late");
-            await("#open-count", "3 partitions of this broker with a late transaction");
+            await("#transactions", "2 open at this coordinator, 1 late");
+            await("#transactions", "3 partitions of this broker with a late transaction");
             await("#late", "A transaction is late");
-            assertThat(browser.text("#transactions tr")).contains("<img src=x>", "PrepareCommit", ", late");
+            assertThat(browser.text("#transactions tbody tr")).contains("<img src=x>", "PrepareCommit", ", late");
         } finally {
             replicas.removeMetric("PartitionsWithLateTransactionsCount");
         }
 
         cluster.transactions = List.of();
-        await("#open-count", "0 open");
-        assertThat(browser.driver().findElement(By.id("late")).isDisplayed()).isFalse();
+        await("#transactions", "0 open");
+        assertThat(browser.text("#late")).isEmpty();
     }
 
     @Test
@@ -261,7 +465,7 @@ class LivePageTest {
                 new Reassignment("orders", 7, List.of(3), List.of(1), 1, 1, List.of()));
         browser.open(endpoint.url(), 1000, 900);
 
-        await("#verdict", "Broker 3 is in maintenance. Broker 1 is drained. A plan is running.");
+        await("#verdict", "Broker 2 is down. Broker 3 is in maintenance. Broker 1 is drained. A plan is running.");
         await("[data-broker='3']", "maintenance");
         await("[data-broker='1']", "drained");
         await("#plan-progress", "1.5 GB of 6 GB");

@@ -19,6 +19,9 @@ import java.util.TreeSet;
 final class SampleOperations {
     static final String OBSTACLE = "broker 3 has copied nothing for 40 s <img src=x>";
 
+    static final OperationsState IDLE = new OperationsState(
+            BrokerMarks.NONE, Optional.empty(), PlanStatus.NEW, true, Optional.of(HealingReport.NONE), List.of());
+
     private SampleOperations() {}
 
     static OperationsState state(boolean hasRegentController) {

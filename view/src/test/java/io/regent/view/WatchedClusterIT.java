@@ -361,51 +361,84 @@ class WatchedClusterIT {
                 }));
     }
 
-    /** It needs the dead broker that the test before leaves. */
-    @Order(Integer.MAX_VALUE)
-    @Test
-    void aSurvivorFollowsMinInSyncReplicasAndShowsWhyAMoveToADeadBrokerWaits() throws Exception {
-        BrokerProcess watched = BROKER_PROCESSES.stream()
-                .filter(BrokerProcess::isAlive)
-                .findFirst()
-                .orElseThrow();
-        int dead = BROKER_PROCESSES.stream()
-                .filter(broker -> !broker.isAlive())
-                .findFirst()
-                .orElseThrow()
-                .id;
-        int other = 1 + 2 + 3 - watched.id - dead;
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", watched.address))) {
-            // The watched broker has no replica of this topic, so it has no log with the topic's settings.
-            admin.createTopics(List.of(new NewTopic("elsewhere", Map.of(0, List.of(other)))
-                            .configs(Map.of("min.insync.replicas", "2"))))
-                    .all()
-                    .get();
-            admin.alterPartitionReassignments(Map.of(
-                            new TopicPartition("elsewhere", 0),
-                            Optional.of(new NewPartitionReassignment(List.of(other, dead)))))
-                    .all()
-                    .get();
-            Awaitility.await().atMost(SOON).untilAsserted(() -> {
-                JsonNode json = cluster(watched);
-                assertThat(json.at("/partitions/belowMinIsr").asInt()).isEqualTo(1);
-                assertThat(json.at("/reassignments/0/obstacle").asText()).isEqualTo("broker " + dead + " is down");
-            });
+    private static List<BrokerProcess> survivors() {
+        return BROKER_PROCESSES.stream().filter(BrokerProcess::isAlive).toList();
+    }
 
-            AlterConfigOp three =
-                    new AlterConfigOp(new ConfigEntry("min.insync.replicas", "3"), AlterConfigOp.OpType.SET);
-            admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(three)))
+    private static void configure(Admin admin, ConfigResource.Type type, String name, String key, String value)
+            throws Exception {
+        AlterConfigOp set = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(set)))
+                .all()
+                .get();
+    }
+
+    /** It needs the broker that the test of the failover has killed. */
+    @Order(Integer.MAX_VALUE - 1)
+    @Test
+    void aBrokerFollowsMinInSyncReplicasEvenOfTopicsThatItDoesNotStore() throws Exception {
+        BrokerProcess watched = survivors().getFirst();
+        List<Integer> others = BROKER_PROCESSES.stream()
+                .filter(broker -> broker.id != watched.id)
+                .map(broker -> broker.id)
+                .toList();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", watched.address))) {
+            admin.createTopics(List.of(
+                            new NewTopic("elsewhere", Map.of(0, others)).configs(Map.of("min.insync.replicas", "2"))))
                     .all()
                     .get();
+            Awaitility.await()
+                    .atMost(SOON)
+                    .until(() -> cluster(watched).at("/partitions/belowMinIsr").asInt() == 1);
+
+            configure(admin, ConfigResource.Type.TOPIC, "orders", "min.insync.replicas", "3");
             Awaitility.await()
                     .atMost(SOON)
                     .until(() -> cluster(watched).at("/partitions/belowMinIsr").asInt() == 13);
         }
     }
 
+    /** Last, as it leaves one broker alive. */
+    @Order(Integer.MAX_VALUE)
+    @Test
+    void aMoveWhoseTargetDiesKeepsItsProgressAndSaysWhyItWaits() throws Exception {
+        BrokerProcess source = survivors().getFirst();
+        BrokerProcess target = survivors().getLast();
+        Map<String, Object> client = Map.of("bootstrap.servers", source.address);
+        try (Admin admin = Admin.create(client);
+                KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("moved", Map.of(0, List.of(source.id)))
+                            .configs(Map.of("follower.replication.throttled.replicas", "*"))))
+                    .all()
+                    .get();
+            configure(admin, ConfigResource.Type.BROKER, "", "follower.replication.throttled.rate", "1000");
+            for (int record = 0; record < 40; record++) {
+                producer.send(new ProducerRecord<>("moved", "x".repeat(500_000)))
+                        .get();
+            }
+            admin.alterPartitionReassignments(Map.of(
+                            new TopicPartition("moved", 0),
+                            Optional.of(new NewPartitionReassignment(List.of(target.id)))))
+                    .all()
+                    .get();
+        }
+        long copied = Awaitility.await()
+                .atMost(SOON)
+                .until(() -> cluster(source).at("/reassignments/0/bytesDone").asLong(), bytes -> bytes > 0);
+
+        target.kill();
+
+        Awaitility.await().atMost(SOON).during(Duration.ofSeconds(3)).untilAsserted(() -> {
+            JsonNode move = cluster(source).at("/reassignments/0");
+            assertThat(move.path("obstacle").asText()).isEqualTo("broker " + target.id + " is down");
+            assertThat(move.path("source").asInt()).isEqualTo(source.id);
+            assertThat(move.path("bytesDone").asLong()).isGreaterThanOrEqualTo(copied);
+        });
+    }
+
     /** Late, as it leaves a broker dead. The time depends on the machine, so it is printed and has no limit. */
-    @Order(Integer.MAX_VALUE - 1)
+    @Order(Integer.MAX_VALUE - 2)
     @Test
     void anOpenPageShowsTheNewControllerAfterTheOldOneWasKilled() throws Exception {
         // A broker that has just started may not have heard of the controller yet.

@@ -1,0 +1,36 @@
+// A card for each broker: its state, its share of the leaders, and its disks.
+import { bar, make, name, note, show, soft, troubled } from './dom.js';
+import { unannouncedDeaths } from './headline.js';
+import { bytes, count, number } from './units.js';
+
+/** A disk that is fuller than this is shown as trouble. */
+const FULL = 0.9;
+
+const badge = (kind, label) => [' ', make('span', { class: `badge ${kind}` }, label)];
+const measure = (label, value, ...below) => make('div', { class: 'measure' }, soft(label), make('span', {}, value), below);
+
+function disk(dir, isOneOfSeveral) {
+  const path = isOneOfSeveral && make('small', {}, name(dir.path));
+  if (dir.error) return measure('disk', troubled('offline'), make('small', {}, dir.error), path);
+  if (dir.totalBytes === null || dir.usableBytes === null) return measure('disk', `${bytes(dir.bytes)} of logs`, path);
+  const used = dir.totalBytes - dir.usableBytes, free = `${bytes(dir.usableBytes)} free of ${bytes(dir.totalBytes)}`;
+  return measure('disk', `${bytes(dir.bytes)} of logs`, bar(used, dir.totalBytes, free),
+    make('small', {}, used > dir.totalBytes * FULL ? troubled(free) : free), path);
+}
+
+/** disks: the response of /cluster/disks, or null */
+export function showBrokers(cluster, disks) {
+  const silent = unannouncedDeaths(cluster), total = cluster.partitions.total;
+  show('brokers', cluster.metadata === 'unknown' ? note('Not known yet.') : make('ul', { class: 'brokers' }, cluster.brokers.map(broker => {
+    const isDown = !broker.live || silent.includes(broker.id), isController = !isDown && broker.id === cluster.controller?.id;
+    const dirs = disks?.brokers?.find(each => each.id === broker.id)?.dirs;
+    const leads = `${number(broker.leads)} of ${count(total, 'partition')}`;
+    return make('li', { class: `card ${isDown ? 'is-down' : isController ? 'is-controller' : ''}`, 'data-key': broker.id, 'data-broker': broker.id },
+      make('strong', {}, `Broker ${broker.id}`),
+      isController && badge('is-controller', 'controller'), isDown && badge('', broker.live ? 'not responding' : 'down'),
+      broker.maintenance && badge('is-troubled', 'maintenance'), broker.drained && badge('is-troubled', 'drained'),
+      make('div', { class: 'soft' }, broker.address === null ? 'address not known' : name(broker.address), Boolean(broker.rack) && [', rack ', name(broker.rack)]),
+      measure('leads', leads, bar(broker.leads, total, leads), make('small', {}, `preferred for ${number(broker.preferred)}, stores ${number(broker.stores)}`)),
+      dirs ? dirs.map(dir => disk(dir, dirs.length > 1)) : measure('disk', soft('not known')));
+  })));
+}

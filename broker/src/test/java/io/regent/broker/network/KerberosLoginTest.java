@@ -5,9 +5,11 @@ import static io.regent.broker.network.SecuredServer.jaasKey;
 import static org.apache.kafka.common.security.auth.SecurityProtocol.SASL_PLAINTEXT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.security.auth.module.Krb5LoginModule;
 import io.regent.testing.TestPorts;
 import java.nio.file.Path;
 import java.util.Map;
+import javax.security.auth.Subject;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +35,28 @@ class KerberosLoginTest {
         kdc.setKdcTcpPort(TestPorts.next());
         kdc.init();
         kdc.start();
+        reloadKrb5Conf();
+    }
+
+    /** A listener takes the default realm from the JDK, which keeps the krb5.conf that an earlier test has made it read. Only a login reloads it. */
+    private void reloadKrb5Conf() throws Exception {
+        Path keytab = directory.resolve("first.keytab");
+        kdc.createAndExportPrincipals(keytab.toFile(), "first@EXAMPLE.COM");
+        Krb5LoginModule module = new Krb5LoginModule();
+        module.initialize(
+                new Subject(),
+                null,
+                Map.of(),
+                Map.of(
+                        "refreshKrb5Config",
+                        "true",
+                        "useKeyTab",
+                        "true",
+                        "keyTab",
+                        keytab.toString(),
+                        "principal",
+                        "first@EXAMPLE.COM"));
+        module.login();
     }
 
     @AfterEach

@@ -34,10 +34,7 @@ public final class CommandConfigOption {
     public Optional<ClientSettings> read() {
         if (file != null && settings == null) {
             settings = ClientSettings.read(
-                    file,
-                    warning -> command.commandLine()
-                            .getErr()
-                            .println(command.qualifiedName() + ": warning: " + Terminal.printable(warning)));
+                    file, warning -> command.commandLine().getErr().println("Warning: " + Terminal.printable(warning)));
         }
         return Optional.ofNullable(settings);
     }

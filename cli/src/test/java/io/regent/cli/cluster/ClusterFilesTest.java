@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.RegentLauncher;
 import java.io.IOException;
@@ -49,6 +50,9 @@ class ClusterFilesTest {
         ClusterFiles files = new ClusterFiles(directory.resolve(name));
         files.writeProperties(ClusterState.planned(2181, 9092, 1), Map.of());
 
+        assertThat(PropertiesFile.read(files.properties(NodeName.broker(1)), Map.of())
+                        .warnings())
+                .isEmpty();
         BrokerConfig broker = BrokerConfig.load(files.properties(NodeName.broker(1)), Map.of());
         assertThat(broker.logDirs()).containsExactly(files.directory().resolve("broker-1/data"));
         Properties zooKeeper = new Properties();

@@ -137,7 +137,8 @@ public record PropertiesFile(Map<String, String> values, List<String> warnings) 
         if (line.number() != last.number()) {
             return List.of(key + " is set again in line " + last.number() + ", which wins; remove one of them");
         }
-        return PropertySurprises.of(line, key, entry.value(), providers);
+        // Most files are plain throughout, and the start of their broker does not pay for compiling the patterns.
+        return line.isPlain() ? List.of() : PropertySurprises.of(line, key, entry.value(), providers);
     }
 
     private static String place(String file, PropertyLine line) {

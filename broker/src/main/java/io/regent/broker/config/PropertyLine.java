@@ -29,6 +29,7 @@ record PropertyLine(int number, String text) {
     /** A backslash alone continues nothing. */
     private static final Pattern BLANK_OR_COMMENT = Pattern.compile("[ \t\f]*+(?:[#!]|\\\\?\\z)");
 
+    private static final Pattern PLAIN = Pattern.compile("[\\w.=:/,-]*+");
     private static final Pattern KEY = Pattern.compile("[ \t\f]*+(?:[^\\\\=: \t\f]|\\\\.)*+", Pattern.DOTALL);
     private static final Pattern NAME =
             Pattern.compile("[ \t\f]*+(?:" + BYTE_ORDER_MARK + ")?[ \t\f]*+([A-Za-z][\\w.-]*+)");
@@ -82,6 +83,11 @@ record PropertyLine(int number, String text) {
                         && !ConfigWarnings.LINE_OF_PEM.matcher(text.strip()).lookingAt()
                 ? Optional.of(name.group(1))
                 : Optional.empty();
+    }
+
+    /** Whether it has only characters that always stand for themselves. */
+    boolean isPlain() {
+        return PLAIN.matcher(text).matches();
     }
 
     /** The text after the key, with the separator. */

@@ -107,6 +107,7 @@ final class BrokerAssembly {
             Supplier<List<Endpoint>> endpoints,
             MetadataCache metadata,
             LocalControllerNode controller,
+            ControllerChannel toController,
             BrokerMetrics metrics,
             Runnable controlledShutdown,
             Faults faults) {}
@@ -230,6 +231,7 @@ final class BrokerAssembly {
                 self.registrar()::advertised,
                 metadata,
                 controller,
+                channel,
                 self.metrics(),
                 controlledShutdown,
                 faults);

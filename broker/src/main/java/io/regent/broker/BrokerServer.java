@@ -16,6 +16,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
+import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.apache.kafka.metadata.BrokerState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,6 +162,25 @@ public final class BrokerServer {
                 .partition(partition)
                 .filter(PartitionMetadata::hasLeader)
                 .isPresent();
+    }
+
+    /** The names of all topics, as the controller last announced them. */
+    public Set<String> topicNames() {
+        return running.metadata().current().topicNames();
+    }
+
+    /**
+     * Sends CreateTopics to the controller as this broker, so the caller needs no listener or login. Does not wait for leaders.
+     *
+     * @return the outcome for each topic; fails if no controller responds in time
+     */
+    public CompletableFuture<List<CreatableTopicResult>> createTopics(List<CreatableTopic> topics, Duration timeout) {
+        CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(0);
+        topics.forEach(topic -> request.topics().add(topic.duplicate()));
+        return running.toController()
+                .send(new CreateTopicsRequest.Builder(request), timeout.toMillis())
+                .thenApply(response -> List.copyOf(
+                        ((CreateTopicsResponse) response.responseBody()).data().topics()));
     }
 
     /**

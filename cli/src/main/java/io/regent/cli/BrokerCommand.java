@@ -4,6 +4,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.cli.common.BrokerArguments;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.container.Container;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -34,9 +35,9 @@ final class BrokerCommand implements Runnable {
 
     /** Returns when the broker has stopped. */
     static void serve(Path file, Map<String, String> overrides, PrintWriter out) {
-        Path located = ServerFile.locate(file, "server.properties");
-        BrokerServer server = BrokerServer.start(BrokerConfig.load(located, overrides), new Halt());
-        Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown, "broker-shutdown"));
+        BrokerServer server = System.getenv(Container.ROOT_VARIABLE) == null
+                ? start(file, overrides)
+                : startInContainer(file, overrides);
         long sinceStartMs = System.currentTimeMillis()
                 - ManagementFactory.getRuntimeMXBean().getStartTime();
         out.println(server.title() + " serves on " + String.join(", ", server.listeners()) + " after " + sinceStartMs
@@ -46,5 +47,18 @@ final class BrokerCommand implements Runnable {
         server.failure().ifPresent(reason -> {
             throw new CommandFailure(reason);
         });
+    }
+
+    private static BrokerServer start(Path file, Map<String, String> overrides) {
+        Path located = ServerFile.locate(file, "server.properties");
+        BrokerServer server = BrokerServer.start(BrokerConfig.load(located, overrides), new Halt());
+        Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown, "broker-shutdown"));
+        return server;
+    }
+
+    private static BrokerServer startInContainer(Path file, Map<String, String> overrides) {
+        Container container = Container.start(file, overrides, System.getenv(), new Halt());
+        Runtime.getRuntime().addShutdownHook(new Thread(container::stop, "broker-shutdown"));
+        return container.broker();
     }
 }

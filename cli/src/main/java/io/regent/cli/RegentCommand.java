@@ -42,7 +42,9 @@ final class RegentCommand implements Callable<Integer> {
             "group",
             GroupCommand::new,
             "health",
-            HealthCommand::new);
+            HealthCommand::new,
+            "container",
+            ContainerCommand::new);
 
     @Spec
     private CommandSpec spec;
@@ -70,7 +72,7 @@ final class RegentCommand implements Callable<Integer> {
                 new ReplicasCommand(),
                 new MaintenanceCommand()));
         all.addAll(LabJar.commands());
-        all.addAll(List.of(new PrepareCommand(), new CompletionCommand(), new HelpCommand()));
+        all.addAll(List.of(new ContainerCommand(), new PrepareCommand(), new CompletionCommand(), new HelpCommand()));
         return all;
     }
 

@@ -73,6 +73,18 @@ class ContainerStartTest {
                 .containsExactly("drill", "--kills", "2");
     }
 
+    @Test
+    void argumentsMayBeAnyProgram() throws Exception {
+        assertThat(start(Map.of(), "sh", "-c", "echo one && kafka-topics.sh --list"))
+                .containsExactly("one", "container", "--", "kafka-topics.sh", "--list");
+    }
+
+    @Test
+    void aToolOfKafkaIsFoundUnderAnyPath() throws Exception {
+        assertThat(start(Map.of(), "/opt/bitnami/kafka/bin/kafka-topics.sh", "--list"))
+                .containsExactly("container", "--", "kafka-topics.sh", "--list");
+    }
+
     private List<String> overrides(Map<String, String> environment) throws Exception {
         List<String> arguments = start(environment);
         assertThat(arguments).startsWith(BROKER.toArray(String[]::new));

@@ -22,6 +22,7 @@ class LayersTest {
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
                         "io.regent.cli.client",
+                        "io.regent.cli.container",
                         "io.regent.cli")
                 .check(classes);
     }

@@ -24,11 +24,14 @@ public final class LogDirNames {
     private static final Pattern MARKED =
             Pattern.compile("(\\S+-\\S+)\\.\\S+(?:" + DELETE_SUFFIX + "|" + FUTURE_SUFFIX + "|" + STRAY_SUFFIX + ")");
 
+    /** The data of the ZooKeeper that a container runs beside its broker. */
+    public static final String ZOOKEEPER = "regent-zookeeper";
+
     /**
-     * Directories in which Kafka keeps no log of a broker: the metadata of KRaft, which stays after an abandoned migration, and the
-     * cache of tiered storage.
+     * Directories that hold no log of a broker. Those of Kafka are the metadata of KRaft, which stays after an abandoned migration, and
+     * the cache of tiered storage.
      */
-    private static final Set<String> IGNORED = Set.of("__cluster_metadata-0", "remote-log-index-cache");
+    private static final Set<String> IGNORED = Set.of("__cluster_metadata-0", "remote-log-index-cache", ZOOKEEPER);
 
     private LogDirNames() {}
 

@@ -12,7 +12,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.auth.ProviderRegistry;
 
 /**
- * A single ZooKeeper server on the loopback address, for the test kit and for tests. Unlike Curator's, it can serve TLS only. Its
+ * A single ZooKeeper server, for the test kit, a container and tests. Unlike Curator's, it can serve TLS only. Its
  * owner starts and closes it.
  */
 public final class InProcessServer implements AutoCloseable {
@@ -38,19 +38,26 @@ public final class InProcessServer implements AutoCloseable {
      * @param keys as for {@link ZkServerSecurity#install}; the port uses TLS if they have {@code ssl.keyStore.location}
      * @throws ConfigException naming the key, the file and the fault
      */
-    public static synchronized InProcessServer start(int port, Path data, int tickMs, Map<String, String> keys)
+    public static InProcessServer start(int port, Path data, int tickMs, Map<String, String> keys)
+            throws IOException, InterruptedException {
+        return start(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), data, tickMs, keys);
+    }
+
+    /** The same on another address, which must include the loopback address. */
+    public static synchronized InProcessServer start(
+            InetSocketAddress address, Path data, int tickMs, Map<String, String> keys)
             throws IOException, InterruptedException {
         boolean tls = keys.containsKey(KEY_STORE);
         Map<String, String> all = new HashMap<>(keys);
         if (tls) {
-            all.put(ZkServerSecurity.SECURE_PORT, Integer.toString(port));
+            all.put(ZkServerSecurity.SECURE_PORT, Integer.toString(address.getPort()));
         }
         Thread.UncaughtExceptionHandler ofCaller = Thread.getDefaultUncaughtExceptionHandler();
         ZkServerSecurity security = ZkServerSecurity.install(all);
         try {
             ProviderRegistry.initialize();
             ServerCnxnFactory connections = ServerCnxnFactory.createFactory();
-            InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+
             connections.configure(address, UNLIMITED_CONNECTIONS, DEFAULT_BACKLOG, tls);
             ZooKeeperServer server = new ZooKeeperServer(data.toFile(), data.toFile(), tickMs);
             connections.startup(server);
@@ -66,6 +73,11 @@ public final class InProcessServer implements AutoCloseable {
 
     public int port() {
         return connections.getLocalPort();
+    }
+
+    /** False after a thread of the server has died, as when it cannot write its log. */
+    public boolean isRunning() {
+        return server.isRunning();
     }
 
     public String connectString() {

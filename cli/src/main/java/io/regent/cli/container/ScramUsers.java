@@ -1,0 +1,63 @@
+package io.regent.cli.container;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.cluster.ClusterConnection;
+import io.regent.cli.common.CommandFailure;
+import io.regent.controller.zk.registry.EntityConfigs;
+import io.regent.metadata.znode.ConfigZnode;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.utils.Sanitizer;
+
+/** Stores SCRAM users in ZooKeeper before the broker starts, since brokers may log in to each other with them. */
+final class ScramUsers {
+
+    private ScramUsers() {}
+
+    /** Replaces the credentials of these users, and keeps their quotas. Blocks. */
+    static void store(Map<String, String> passwords, BrokerConfig config) {
+        if (passwords.isEmpty()) {
+            return;
+        }
+        ClusterConnection cluster = ClusterConnection.open(config);
+        try {
+            EntityConfigs configs = new EntityConfigs(cluster.session());
+            passwords.forEach((user, password) -> {
+                Map<String, String> credentials = credentials(password);
+                configs.change(ConfigZnode.EntityType.USERS, Sanitizer.sanitize(user), stored -> {
+                            Map<String, String> all = new HashMap<>(stored);
+                            all.putAll(credentials);
+                            return all;
+                        })
+                        .join();
+            });
+        } catch (CompletionException e) {
+            throw new CommandFailure(
+                    "cannot store the users of KAFKA_CLIENT_USERS in ZooKeeper: "
+                            + e.getCause().getMessage(),
+                    e);
+        } finally {
+            cluster.connection().close();
+        }
+    }
+
+    private static Map<String, String> credentials(String password) {
+        Map<String, String> credentials = new HashMap<>();
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            try {
+                credentials.put(
+                        mechanism.mechanismName(),
+                        ScramCredentialUtils.credentialToString(
+                                new ScramFormatter(mechanism).generateCredential(password, mechanism.minIterations())));
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("this Java does not support " + mechanism.mechanismName(), e);
+            }
+        }
+        return credentials;
+    }
+}

@@ -29,7 +29,7 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
                 Thread.ofVirtual().name("admin-", 0).factory());
         ClusterReadings readings = new ClusterReadings(broker, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         ClusterJson cluster = new ClusterJson(broker, readings);
-        BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings::ownGroups);
+        BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings);
         AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
         server.createContext("/", new Pages(broker, cluster, metrics, hosts, new BasicLogin(protection.users())));
         server.setExecutor(threads);

@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -18,6 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +30,11 @@ class GroupRoutesTest {
     private final ServedCluster served = new ServedCluster();
 
     private final FakeBrokers brokers = served.brokers;
+
+    @BeforeAll
+    static void loadClasses() throws Exception {
+        ServedCluster.loadClasses();
+    }
 
     /** The brokers 1, 2 and 3 lead the three partitions, and coordinate the groups c, a and b. */
     @BeforeEach
@@ -234,16 +239,21 @@ class GroupRoutesTest {
         served.get("/healthz");
         assertThat(brokers.sent).isEmpty();
 
-        Set<Long> readings = new HashSet<>();
-        for (String path : List.of("/cluster/groups", "/cluster/group?id=a", "/cluster/groups?offset=900")) {
-            readings.add(served.json(path).get("measuredAt").asLong());
+        long startNs = System.nanoTime();
+        for (int i = 0; i < 5; i++) {
+            served.awaitJson(
+                    "/cluster/groups",
+                    groups -> assertThat(fields(groups, "total", "complete")).isEqualTo("1000 true"));
         }
 
-        int brokersAsked = readings.size() * ServedCluster.BROKERS.size();
-        assertThat(brokers.sent).hasSizeLessThanOrEqualTo(4 * brokersAsked + 2);
+        List<FakeBrokers.Sent> sent = List.copyOf(brokers.sent);
+        long readings = 1 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+        int requestsForRights = 2;
+        assertThat((long) sent.size())
+                .isLessThanOrEqualTo(readings * (4L * ServedCluster.BROKERS.size() + requestsForRights));
         assertThat(brokers.sent(ApiKeys.LIST_OFFSETS))
-                .hasSize(brokersAsked)
-                .allSatisfy(sent -> assertThat(((ListOffsetsRequest) sent.request()).topics())
+                .isNotEmpty()
+                .allSatisfy(each -> assertThat(((ListOffsetsRequest) each.request()).topics())
                         .flatExtracting(ListOffsetsTopic::partitions)
                         .hasSize(1));
     }

@@ -12,9 +12,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.Awaitility;
 
@@ -27,6 +29,23 @@ final class ServedCluster implements AutoCloseable {
 
     private final HttpClient client = HttpClient.newHttpClient();
     private AdminEndpoint.Running endpoint;
+
+    /** Loads the classes of all readings. On a busy machine that takes longer than a first request waits for its values. */
+    static void loadClasses() throws Exception {
+        try (ServedCluster served = new ServedCluster()) {
+            served.addTopic(FakeBrokers.OFFSETS, 1);
+            served.addTopic("orders", 1);
+            TopicPartition partition = new TopicPartition("orders", 0);
+            served.brokers.groups.put(
+                    "billing", new FakeBrokers.StoredGroup(Map.of(partition, 0L), Map.of("one", List.of(partition))));
+            served.brokers.getsAnnouncements = false;
+            for (String path : List.of("/cluster/group?id=billing", "/cluster/topic?name=orders")) {
+                served.awaitJson(
+                        path, found -> assertThat(found.get("problems")).isEmpty());
+            }
+            served.get("/metrics");
+        }
+    }
 
     /** Announces a topic with three replicas, whose partitions the brokers lead in turn. */
     void addTopic(String name, int partitions) {

@@ -17,6 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,11 @@ class TopicRoutesTest {
     private final ServedCluster served = new ServedCluster();
 
     private final FakeBrokers brokers = served.brokers;
+
+    @BeforeAll
+    static void loadClasses() throws Exception {
+        ServedCluster.loadClasses();
+    }
 
     @BeforeEach
     void createTopics() {

@@ -1,8 +1,7 @@
 package io.regent.broker.client;
 
-import java.util.HashMap;
-import java.util.Map;
-import org.apache.kafka.common.TopicPartition;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
@@ -11,15 +10,15 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 public final class ReplicaSizes {
     private ReplicaSizes() {}
 
-    /** In bytes. The future copy of a replica that moves to another directory is left out. */
-    public static Map<TopicPartition, Long> of(DescribeLogDirsResponseData response) {
-        Map<TopicPartition, Long> sizes = new HashMap<>();
+    /** In bytes, by topic and partition. The future copy of a replica that moves to another directory is left out. */
+    public static Table<String, Integer, Long> of(DescribeLogDirsResponseData response) {
+        // Not by TopicPartition, whose hashes collide by the dozen for topics that are numbered.
+        Table<String, Integer, Long> sizes = HashBasedTable.create();
         for (DescribeLogDirsResult directory : response.results()) {
             for (DescribeLogDirsTopic topic : directory.topics()) {
                 topic.partitions().stream()
                         .filter(log -> !log.isFutureKey())
-                        .forEach(log ->
-                                sizes.put(new TopicPartition(topic.name(), log.partitionIndex()), log.partitionSize()));
+                        .forEach(log -> sizes.put(topic.name(), log.partitionIndex(), log.partitionSize()));
             }
         }
         return sizes;

@@ -150,7 +150,10 @@ public final class RunningReassignments implements AutoCloseable {
             return;
         }
         ReplicaSizes.of(response.data())
-                .forEach((partition, size) -> sizes.put(new Replica(broker.id(), partition), size));
+                .cellSet()
+                .forEach(log -> sizes.put(
+                        new Replica(broker.id(), new TopicPartition(log.getRowKey(), log.getColumnKey())),
+                        log.getValue()));
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class ClusterJson implements AutoCloseable {
         OptionalLong sinceMs = broker.zooKeeperUnreachableSinceMs().get();
         json.writeObjectFieldStart("zookeeper");
         json.writeBooleanField("reachable", sinceMs.isEmpty());
-        OperationsJson.number(json, "unreachableSince", sinceMs);
+        JsonFields.number(json, "unreachableSince", sinceMs);
         json.writeEndObject();
     }
 

@@ -78,8 +78,8 @@ final class OperationsJson {
         json.writeNumberField("bytesDone", status.transfer().bytesDone());
         json.writeNumberField("bytesTotal", status.transfer().bytesTotal());
         json.writeNumberField("bytesPerSecond", status.transfer().bytesPerSecond());
-        number(json, "limitBytesPerSecond", head.bytesPerSecond());
-        number(
+        JsonFields.number(json, "limitBytesPerSecond", head.bytesPerSecond());
+        JsonFields.number(
                 json,
                 "secondsLeft",
                 waits ? OptionalLong.empty() : status.transfer().secondsLeft());
@@ -93,7 +93,7 @@ final class OperationsJson {
             startPartition(json, move.partition());
             ClusterJson.ids(json, "from", move.from().stream().boxed().toList());
             ClusterJson.ids(json, "to", move.to().stream().boxed().toList());
-            number(
+            JsonFields.number(
                     json,
                     "source",
                     move.leader() == PartitionState.NO_LEADER ? OptionalLong.empty() : OptionalLong.of(move.leader()));
@@ -156,14 +156,6 @@ final class OperationsJson {
         json.writeStartObject();
         json.writeStringField("topic", partition.topic());
         json.writeNumberField("partition", partition.partition());
-    }
-
-    static void number(JsonGenerator json, String field, OptionalLong value) throws IOException {
-        if (value.isPresent()) {
-            json.writeNumberField(field, value.getAsLong());
-        } else {
-            json.writeNullField(field);
-        }
     }
 
     private static void texts(JsonGenerator json, String field, List<String> texts) throws IOException {

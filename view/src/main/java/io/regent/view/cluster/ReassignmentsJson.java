@@ -96,8 +96,8 @@ final class ReassignmentsJson {
         json.writeObjectField("source", source.orElse(null));
         json.writeNumberField("bytesDone", each.bytesDone());
         json.writeNumberField("bytesToDo", each.bytesToDo());
-        OperationsJson.number(json, "bytesPerSecond", move.bytesPerSecond());
-        OperationsJson.number(
+        JsonFields.number(json, "bytesPerSecond", move.bytesPerSecond());
+        JsonFields.number(
                 json,
                 "secondsLeft",
                 rate == 0 || obstacle.isPresent()

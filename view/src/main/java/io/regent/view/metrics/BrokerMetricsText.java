@@ -1,9 +1,7 @@
 package io.regent.view.metrics;
 
-import io.regent.view.reading.Groups;
+import io.regent.view.reading.ClusterReadings;
 import java.io.IOException;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
@@ -13,20 +11,20 @@ public final class BrokerMetricsText {
 
     private final YammerMetrics yammer = new YammerMetrics(KafkaYammerMetrics.defaultRegistry());
     private final SensorMetrics sensors;
-    private final Supplier<Optional<Groups>> groups;
+    private final ClusterReadings readings;
 
-    /** @param groups returns those that this broker coordinates; it may wait a moment */
-    public BrokerMetricsText(Metrics sensors, Supplier<Optional<Groups>> groups) {
-        this.groups = groups;
+    public BrokerMetricsText(Metrics sensors, ClusterReadings readings) {
+        this.readings = readings;
         this.sensors = new SensorMetrics(sensors);
     }
 
     public void writeTo(Appendable out) throws IOException {
         Exposition all = new Exposition();
-        GroupLagMetrics.addTo(all, groups.get());
+        readings.prepareOwnGroups();
         yammer.addTo(all);
         sensors.addTo(all);
         JvmMetrics.addTo(all);
+        GroupLagMetrics.addTo(all, readings.ownGroups());
         all.writeTo(out);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -116,8 +117,9 @@ final class BrokerCalls {
             } catch (TimeoutException e) {
                 problems.add(problem(each.broker(), question, "it has not responded in time"));
             } catch (ExecutionException e) {
+                Throwable cause = Throwables.getRootCause(e);
                 problems.add(problem(
-                        each.broker(), question, Throwables.getRootCause(e).getMessage()));
+                        each.broker(), question, Objects.requireNonNullElse(cause.getMessage(), cause.toString())));
             }
         }
         return answers;

@@ -1,11 +1,11 @@
 package io.regent.view.reading;
 
+import com.google.common.collect.Table;
 import io.regent.broker.client.ReplicaSizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  */
 record BrokerLogs(Optional<Disks> disks, LeaderOffsets starts, LeaderOffsets ends) {
 
-    record Disks(List<Logs.Directory> directories, Map<TopicPartition, Long> sizes) {}
+    record Disks(List<Logs.Directory> directories, Table<String, Integer, Long> sizes) {}
 
     /**
      * @param led the partitions that it leads
@@ -81,14 +81,12 @@ record BrokerLogs(Optional<Disks> disks, LeaderOffsets starts, LeaderOffsets end
 
     /** Empty if the broker does not report that replica: it is offline, or not created yet. */
     OptionalLong size(TopicPartition partition) {
-        return disks.map(found -> Known.of(found.sizes().get(partition))).orElse(OptionalLong.empty());
+        return disks.map(found -> Known.of(found.sizes(), partition)).orElse(OptionalLong.empty());
     }
 
     Logs.OfPartition asLeader(TopicPartition partition) {
         return new Logs.OfPartition(
-                size(partition),
-                Known.of(starts.offsets().get(partition)),
-                Known.of(ends.offsets().get(partition)));
+                size(partition), Known.of(starts.offsets(), partition), Known.of(ends.offsets(), partition));
     }
 
     List<String> problems(int broker) {

@@ -62,6 +62,11 @@ public final class ClusterReadings implements AutoCloseable {
         return logs;
     }
 
+    /** Starts the reading that {@link #ownGroups} waits for. */
+    public void prepareOwnGroups() {
+        ownGroups.refresh();
+    }
+
     /** The groups that this broker coordinates now, so that no two brokers return the same one; empty if they are not known. */
     public Optional<Groups> ownGroups() {
         Optional<Groups> read = ownGroups.getOrLast().map(Reading.Sample::value);

@@ -1,5 +1,7 @@
 package io.regent.view.reading;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
@@ -67,7 +69,7 @@ final class GroupSource implements Reading.Source<Groups> {
                 brokers.ask(new Question<>("groups", 0, Coordinated::read), now, coordinators(now, problems), problems);
         answers.values().forEach(answer -> problems.addAll(answer.problems()));
         // The ends are read after the committed offsets, which a consumer could otherwise have moved beyond them.
-        Map<TopicPartition, Long> ends = ends(now, answers.values(), problems);
+        Table<String, Integer, Long> ends = ends(now, answers.values(), problems);
         Map<String, Group> groups = new HashMap<>();
         answers.forEach((broker, answer) -> answer.groups().forEach((id, state) -> {
             // While a group moves, two brokers may list it.
@@ -100,19 +102,20 @@ final class GroupSource implements Reading.Source<Groups> {
         return leaders;
     }
 
-    private Map<TopicPartition, Long> ends(MetadataSnapshot now, Collection<Coordinated> answers, Set<String> problems)
-            throws InterruptedException {
-        Set<TopicPartition> partitions = answers.stream()
+    private Table<String, Integer, Long> ends(
+            MetadataSnapshot now, Collection<Coordinated> answers, Set<String> problems) throws InterruptedException {
+        Table<String, Integer, TopicPartition> partitions = HashBasedTable.create();
+        answers.stream()
                 .flatMap(answer -> answer.groups().values().stream())
                 .flatMap(Optional::stream)
                 .flatMap(Coordinated.State::partitions)
                 .filter(now::contains)
-                .collect(Collectors.toSet());
-        Map<Integer, List<TopicPartition>> led = LeaderOffsets.byLeader(now, partitions.stream());
+                .forEach(partition -> partitions.put(partition.topic(), partition.partition(), partition));
+        Map<Integer, List<TopicPartition>> led = LeaderOffsets.byLeader(now, partitions.values().stream());
         if (led.values().stream().mapToInt(List::size).sum() < partitions.size()) {
             problems.add("Lag is missing: partitions that groups read have no leader");
         }
-        Map<TopicPartition, Long> ends = new HashMap<>();
+        Table<String, Integer, Long> ends = HashBasedTable.create();
         Question<LeaderOffsets> question = new Question<>(
                 "end offsets",
                 partitions.size(),
@@ -126,7 +129,7 @@ final class GroupSource implements Reading.Source<Groups> {
 
     /** It leaves out deleted partitions, whose offsets a coordinator may still have. */
     private static Group.Details details(
-            MetadataSnapshot now, Coordinated.State state, Map<TopicPartition, Long> ends) {
+            MetadataSnapshot now, Coordinated.State state, Table<String, Integer, Long> ends) {
         Map<TopicPartition, String> readers = new HashMap<>();
         state.members()
                 .forEach(member -> member.assignment()
@@ -139,7 +142,7 @@ final class GroupSource implements Reading.Source<Groups> {
                         partition.topic(),
                         partition.partition(),
                         Known.of(state.committed().get(partition)),
-                        Known.of(ends.get(partition)),
+                        Known.of(ends, partition),
                         Optional.ofNullable(readers.get(partition))))
                 .sorted(BY_NAME)
                 .toList();

@@ -1,8 +1,10 @@
 package io.regent.view.reading;
 
+import com.google.common.collect.Table;
 import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 
 /** Arithmetic on numbers that may not be known. Pure functions. */
 final class Known {
@@ -11,6 +13,10 @@ final class Known {
     /** @param number null if it is not known */
     static OptionalLong of(Long number) {
         return number == null ? OptionalLong.empty() : OptionalLong.of(number);
+    }
+
+    static OptionalLong of(Table<String, Integer, Long> numbers, TopicPartition partition) {
+        return of(numbers.get(partition.topic(), partition.partition()));
     }
 
     /** Known if every part is. */

@@ -1,5 +1,7 @@
 package io.regent.view.reading;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,14 +27,15 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 /**
  * The first or the end offsets of partitions that one broker leads, by one ListOffsets. The end is the high watermark. Immutable.
  *
+ * @param offsets by topic and partition
  * @param errors why the other partitions are missing
  */
-record LeaderOffsets(Map<TopicPartition, Long> offsets, Set<Errors> errors) {
+record LeaderOffsets(Table<String, Integer, Long> offsets, Set<Errors> errors) {
 
     /** @param timestamp {@link ListOffsetsRequest#EARLIEST_TIMESTAMP} or {@link ListOffsetsRequest#LATEST_TIMESTAMP} */
     static LeaderOffsets read(BrokerCalls.Peer leader, Collection<TopicPartition> partitions, long timestamp)
             throws IOException {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
+        Table<String, Integer, Long> offsets = HashBasedTable.create();
         Set<Errors> errors = EnumSet.noneOf(Errors.class);
         if (partitions.isEmpty()) {
             return new LeaderOffsets(offsets, errors);
@@ -52,7 +55,7 @@ record LeaderOffsets(Map<TopicPartition, Long> offsets, Set<Errors> errors) {
                 leader.send(request, ListOffsetsResponse.class).topics()) {
             for (ListOffsetsPartitionResponse partition : topic.partitions()) {
                 if (partition.errorCode() == Errors.NONE.code()) {
-                    offsets.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
+                    offsets.put(topic.name(), partition.partitionIndex(), partition.offset());
                 } else {
                     errors.add(Errors.forCode(partition.errorCode()));
                 }

@@ -74,7 +74,11 @@ public final class Reading<T> {
         if (newest.isDone() && nowMs - startedMs >= intervalMs) {
             waitMs = sample.isPresent() && nowMs - sampledMs < 2 * intervalMs ? SHORT_WAIT_MS : LONG_WAIT_MS;
             startedMs = nowMs;
-            newest = CompletableFuture.runAsync(() -> read(nowMs), threads);
+            try {
+                newest = CompletableFuture.runAsync(() -> read(nowMs), threads);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("Did not start a reading of the brokers, since the admin endpoint is closing", e);
+            }
         }
     }
 
@@ -111,6 +115,7 @@ public final class Reading<T> {
             value = source.read();
         } catch (InterruptedException | RejectedExecutionException e) {
             LOG.debug("Abandoned a reading of the brokers, since the admin endpoint is closing", e);
+            source.release();
         } catch (RuntimeException e) {
             LOG.error("A reading of the brokers failed unexpectedly; its values are shown as not known", e);
         }

@@ -9,6 +9,7 @@ import java.net.JarURLConnection;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Path;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts clusters from the libraries inside the testkit's jar, so that a test may have its own versions of them. Where the classes are
@@ -18,6 +19,7 @@ import java.nio.file.Path;
  */
 final class BrokerClasses {
     private static final String CLUSTER = "io.regent.testkit.internal.brokers.EmbeddedCluster";
+    private static final String LOG_PROVIDER = "slf4j.provider";
 
     private static final ClassLoader LOADER = loader();
 
@@ -28,13 +30,32 @@ final class BrokerClasses {
         URL libraries = BrokerClasses.class.getResource("/" + LibraryLoader.LIBRARIES);
         try {
             return libraries != null && libraries.openConnection() instanceof JarURLConnection inside
-                    ? new LibraryLoader(Path.of(inside.getJarFileURL().toURI()), ofTest)
+                    ? withOwnLog(
+                            new LibraryLoader(Path.of(inside.getJarFileURL().toURI()), ofTest))
                     : ofTest;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException | ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** A provider that a system property names is the test's. The brokers' SLF4J starts without seeing it, after the test's has read it. */
+    private static ClassLoader withOwnLog(ClassLoader libraries) throws ReflectiveOperationException {
+        String provider = System.getProperty(LOG_PROVIDER);
+        if (provider != null) {
+            LoggerFactory.getILoggerFactory();
+            System.clearProperty(LOG_PROVIDER);
+            try {
+                libraries
+                        .loadClass(LoggerFactory.class.getName())
+                        .getMethod("getILoggerFactory")
+                        .invoke(null);
+            } finally {
+                System.setProperty(LOG_PROVIDER, provider);
+            }
+        }
+        return libraries;
     }
 
     static RunningCluster start(ClusterPlan plan) {

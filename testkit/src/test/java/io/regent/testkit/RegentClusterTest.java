@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.regent.broker.cluster.ControlledShutdownRequester;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -15,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +31,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class RegentClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -108,23 +113,24 @@ class RegentClusterTest {
         }
     }
 
-    /** With a kill, the broker is gone first and the leaders move afterwards. */
     @Test
-    void leadersMoveWhileTheStoppingBrokerIsStillLive() throws Exception {
-        try (RegentCluster cluster =
-                        RegentCluster.builder().brokers(2).topic(TOPIC, 2).start();
-                Admin admin = admin(cluster)) {
-            int stopping = 3 - cluster.controllerId();
-            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> cluster.stop(stopping));
-
-            await().atMost(PATIENCE)
-                    .pollInterval(Duration.ofMillis(5))
-                    .ignoreExceptions()
-                    .until(() -> describe(admin).partitions().stream()
-                            .allMatch(partition -> partition.leader().id() != stopping
-                                    && partition.replicas().stream().noneMatch(Node::isEmpty)));
-            stop.join();
+    void stopAsksTheControllerToMoveLeadersWhileKillAndCloseDoNot() {
+        Logger requester = (Logger) LoggerFactory.getLogger(ControlledShutdownRequester.class);
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        requester.setLevel(Level.INFO);
+        requester.addAppender(logged);
+        try (RegentCluster cluster = RegentCluster.builder().topic(TOPIC, 3).start()) {
+            cluster.stop(1);
+            cluster.kill(2);
+        } finally {
+            requester.detachAppender(logged);
+            requester.setLevel(null);
         }
+
+        assertThat(logged.list)
+                .map(ILoggingEvent::getMessage)
+                .containsOnlyOnce("The controller has moved all leaders away");
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -26,6 +27,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Launches the static classes below, as a build launches the classes of a project. */
 class SharedClusterTest {
+    private static final String LAUNCHED_HERE = "runs only when the enclosing test launches it";
     private static final Set<RegentCluster> SEEN = ConcurrentHashMap.newKeySet();
 
     @BeforeEach
@@ -73,10 +75,16 @@ class SharedClusterTest {
                                         .map(DiscoverySelectors::selectClass)
                                         .toList())
                                 .configurationParameters(Map.of(
-                                        "junit.jupiter.execution.parallel.enabled", "true",
-                                        "junit.jupiter.execution.parallel.mode.classes.default", "concurrent",
-                                        "junit.jupiter.execution.parallel.config.strategy", "fixed",
-                                        "junit.jupiter.execution.parallel.config.fixed.parallelism", "3"))
+                                        "junit.jupiter.conditions.deactivate",
+                                        "org.junit.*DisabledCondition",
+                                        "junit.jupiter.execution.parallel.enabled",
+                                        "true",
+                                        "junit.jupiter.execution.parallel.mode.classes.default",
+                                        "concurrent",
+                                        "junit.jupiter.execution.parallel.config.strategy",
+                                        "fixed",
+                                        "junit.jupiter.execution.parallel.config.fixed.parallelism",
+                                        "3"))
                                 .build(),
                         listener);
         TestExecutionSummary summary = listener.getSummary();
@@ -86,6 +94,7 @@ class SharedClusterTest {
         assertThat(summary.getTestsSucceededCount()).isEqualTo(classes.length);
     }
 
+    @Disabled(LAUNCHED_HERE)
     static class LeavesFaults {
         @RegisterExtension
         static final RegentExtension REGENT = RegentExtension.shared();
@@ -99,6 +108,7 @@ class SharedClusterTest {
         }
     }
 
+    @Disabled(LAUNCHED_HERE)
     static class NeedsAllBrokers {
         @RegisterExtension
         static final RegentExtension REGENT =
@@ -139,6 +149,7 @@ class SharedClusterTest {
                 new RegentExtension(RegentCluster.builder().brokers(1));
     }
 
+    @Disabled(LAUNCHED_HERE)
     static class Slow extends Overlapping {
         @Test
         void findsBothClustersAsItLeftThem() throws InterruptedException {
@@ -155,6 +166,7 @@ class SharedClusterTest {
         }
     }
 
+    @Disabled(LAUNCHED_HERE)
     static class Quick extends Overlapping {
         @Test
         void getsTheSameClusters() {

@@ -49,6 +49,8 @@ class CompletionTest {
             List.of("regent broker day", "regent broker day one.drill"),
             List.of("regent compare fail", "regent compare failover"),
             List.of("regent compare --only regent,kr", "regent compare --only regent,kraft"),
+            List.of("regent topic cr", "regent topic create"),
+            List.of("regent consume orders --from-b", "regent consume orders --from-beginning"),
             List.of("regent help mai", "regent help maintenance"),
             List.of("regent completion z", "regent completion zsh"),
             List.of("regent warm", "regent warm"));
@@ -60,7 +62,8 @@ class CompletionTest {
     void bashCompletesCommandsOptionsValuesAndFiles() throws Exception {
         Programs.require("bash");
         write("bash", "regent.bash");
-        complete("bash --norc -i", "source regent.bash");
+        // Bash would write its history while the directory is deleted.
+        complete("bash --norc -i", "unset HISTFILE; source regent.bash");
     }
 
     @ParameterizedTest

@@ -63,7 +63,12 @@ class MistakesTest {
             maintenance enter --tmeout 5s 1   | did you mean --timeout?
             cluster kill --singal STOP        | did you mean --signal?
             cluster up --purge                | there is no option --purge here; it belongs to regent cluster down
-            cluster --dir x up                | write it after the subcommand, as in: regent cluster up --dir
+            cluster --dir x up                | there is no option --dir here; write it after the subcommand
+            cluster up -p 9092                | did you mean --port?
+            kafka-topics.sh --list            | did you mean topic?
+            topic --list                      | did you mean the command list?
+            topic create --topic orders       | give NAME without an option before it
+            consume a --zookeeper h:1         | did you mean --bootstrap-server?
             cluster up --brokers              | --brokers needs a value: N
             cluster up --brokers --secure     | --brokers needs a value: N
             cluster up --port 1 --port 2      | --port is given more than once

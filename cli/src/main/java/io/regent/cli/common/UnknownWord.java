@@ -43,6 +43,11 @@ record UnknownWord(CommandSpec command, String word) {
             Map.entry("send", List.of("produce")),
             Map.entry("server", List.of("broker")),
             Map.entry("zk", List.of("zookeeper")),
+            Map.entry("kafka-topics", List.of("topic")),
+            Map.entry("kafka-console-producer", List.of("produce")),
+            Map.entry("kafka-console-consumer", List.of("consume")),
+            Map.entry("kafka-consumer-groups", List.of("group")),
+            Map.entry("consumer-groups", List.of("group")),
             Map.entry("reassign", List.of("replicas")),
             Map.entry("rebalance", List.of("replicas", "plan")),
             Map.entry("drain", List.of("plan")),
@@ -55,6 +60,7 @@ record UnknownWord(CommandSpec command, String word) {
             Map.entry("--bootstrap-server", List.of("--bootstrap", "--against", "--zookeeper")),
             Map.entry("--broker-list", List.of("--bootstrap-server", "--bootstrap", "--against")),
             Map.entry("--brokers", List.of("--bootstrap-server")),
+            Map.entry("--zookeeper", List.of("--bootstrap-server")),
             Map.entry("--config", List.of("--override", "--command-config")),
             Map.entry("--set", List.of("--override", "--config")),
             Map.entry("--producer.config", List.of("--command-config")),
@@ -90,6 +96,7 @@ record UnknownWord(CommandSpec command, String word) {
         String bare = name.replaceFirst("^-+", "");
         return first(synonyms(name), options()::contains)
                 .or(() -> Nearest.to(name, options()))
+                .or(() -> first(options(), option -> bare.length() == 1 && option.startsWith("--" + bare)))
                 .map(UnknownWord::didYouMean)
                 .or(() -> command.positionalParameters().stream()
                         .map(parameter -> parameter.paramLabel())
@@ -113,7 +120,7 @@ record UnknownWord(CommandSpec command, String word) {
                     .map(other -> other.qualifiedName())
                     .toList();
             if (!owners.isEmpty() && family.equals(command)) {
-                return Optional.of(" here; write it after the subcommand, as in: " + owners.getFirst() + " " + option);
+                return Optional.of(" here; write it after the subcommand");
             }
             if (!owners.isEmpty() && owners.size() <= MAX_LISTED) {
                 return Optional.of(" here; it belongs to " + Mistakes.either(owners));
@@ -198,7 +205,7 @@ record UnknownWord(CommandSpec command, String word) {
     }
 
     private static List<String> synonyms(String word) {
-        return SYNONYMS.getOrDefault(word.toLowerCase(Locale.ROOT), List.of());
+        return SYNONYMS.getOrDefault(word.toLowerCase(Locale.ROOT).replaceFirst("\\.sh$", ""), List.of());
     }
 
     private static Optional<String> first(List<String> words, Predicate<String> fits) {

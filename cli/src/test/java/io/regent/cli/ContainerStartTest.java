@@ -85,6 +85,15 @@ class ContainerStartTest {
                 .containsExactly("container", "--", "kafka-topics.sh", "--list");
     }
 
+    @Test
+    void kafkasScriptForABrokerStartsRegents() throws Exception {
+        assertThat(start(
+                        Map.of("REGENT_CONTAINER_ROOT", directory.toString()),
+                        "kafka-server-start.sh",
+                        "my.properties"))
+                .containsExactly("broker", "my.properties");
+    }
+
     private List<String> overrides(Map<String, String> environment) throws Exception {
         List<String> arguments = start(environment);
         assertThat(arguments).startsWith(BROKER.toArray(String[]::new));

@@ -69,7 +69,11 @@ class ContainerStartTest {
 
     @Test
     void argumentsAreAnotherCommand() throws Exception {
-        assertThat(start(Map.of("KAFKA_BROKER_ID", "1"), "drill", "--kills", "2"))
+        assertThat(start(
+                        Map.of("KAFKA_BROKER_ID", "1", "REGENT_CONTAINER_ROOT", directory.toString()),
+                        "drill",
+                        "--kills",
+                        "2"))
                 .containsExactly("drill", "--kills", "2");
     }
 

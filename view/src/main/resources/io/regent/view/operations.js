@@ -90,7 +90,8 @@ export function showHealing({ healing, at }) {
     : healing.enabled ? 'Healing is enabled.' : 'Healing is disabled (regent.healing.enable).';
   show('healing-state', `${state} ${estimateText(healing)}`);
   show('healing-problems', warnings(healing.estimate?.problems ?? []));
-  const due = broker => broker.state === 'delayed' || broker.state === 'postponed' ? `; due in ${span(broker.due - at)}` : '';
+  const verb = healing.enabled ? 'is due' : 'would be due';
+  const due = broker => broker.state === 'delayed' || broker.state === 'postponed' ? `; healing ${verb} in ${span(broker.due - at)}` : '';
   show('healing-dead', table(healing.dead, [['broker', broker => `broker ${broker.id}`], ['dead for', broker => span(at - broker.since)],
     ['replicas', broker => number(broker.replicas)], ['state', broker => broker.reason + due(broker), 'text bare']]));
 }

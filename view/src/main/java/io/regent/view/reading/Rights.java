@@ -57,6 +57,7 @@ final class Rights {
             case GROUP_AUTHORIZATION_FAILED -> LACKS + "these groups";
             case TOPIC_AUTHORIZATION_FAILED -> LACKS + "their topics";
             case COORDINATOR_LOAD_IN_PROGRESS -> "it is still loading them";
+            case OFFSET_NOT_AVAILABLE -> "their high watermarks have not advanced since it became their leader";
             default -> error.name();
         };
     }

@@ -41,6 +41,9 @@ record Contact(String address, BrokerProbe probe, List<Node> brokers) implements
     /** Apache Kafka reads a znode for each topic of a request, and holds a request thread meanwhile. */
     private static final int TOPICS_PER_REQUEST = 1_000;
 
+    /** Commands can do without settings, and a broker that reads them from a dead ZooKeeper does not respond. */
+    private static final Duration SETTINGS_TIMEOUT = Duration.ofSeconds(3);
+
     /**
      * Tries all addresses at once, so that a hung broker delays nothing.
      *
@@ -116,8 +119,18 @@ record Contact(String address, BrokerProbe probe, List<Node> brokers) implements
         }
     }
 
-    /** The value of a numeric setting, by topic. It lacks the topics whose settings the user may not read. */
+    /**
+     * The value of a numeric setting, by topic. It lacks the topics whose settings the user may not read, and is empty if the broker
+     * does not respond, as while it cannot reach ZooKeeper. Afterwards the contact can only be closed.
+     */
     Map<String, Integer> setting(String key, List<String> topics) {
+        return Background.start(() -> readSetting(key, topics))
+                .orTimeout(SETTINGS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(unknown -> Map.of())
+                .join();
+    }
+
+    private Map<String, Integer> readSetting(String key, List<String> topics) {
         Map<String, Integer> values = new HashMap<>();
         for (List<String> some : Lists.partition(topics, TOPICS_PER_REQUEST)) {
             for (DescribeConfigsResult topic : describe(key, some)) {

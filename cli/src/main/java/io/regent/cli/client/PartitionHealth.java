@@ -18,7 +18,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * The partitions that lack a leader or replicas, by name. Each is in one list only. Immutable.
  *
  * @param underMinIsr those that refuse writes with acks=all
- * @param unjudged the topics that lack replicas, and whose {@code min.insync.replicas} the user may not read
+ * @param unjudged the topics that lack replicas, and whose {@code min.insync.replicas} could not be read
  */
 record PartitionHealth(
         int total,

@@ -9,7 +9,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,14 +69,12 @@ final class TopicDescribeCommand implements Runnable {
         return new ConfigResource(ConfigResource.Type.TOPIC, topic.topic());
     }
 
-    /** A user may have the right to describe a topic, but not its settings. */
+    /** A user may have the right to describe a topic, but not its settings; and brokers need ZooKeeper only for those. */
     private Optional<Config> awaitSettings(ClusterClient cluster, TopicMetadata topic, KafkaFuture<Config> settings) {
         try {
             return Optional.of(cluster.await(settings, "read the settings of topic " + topic.topic()));
         } catch (CommandFailure e) {
-            if (!(e.getCause() instanceof AuthorizationException)) {
-                throw e;
-            }
+
             options.warn(e.getMessage());
             return Optional.empty();
         }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 /**
  * One topic as text and as JSON. Pure.
  *
- * @param settings empty if the user may not read them
+ * @param settings empty if they could not be read
  * @param starts the log start offsets that are known
  * @param ends the high watermarks that are known
  */

@@ -44,6 +44,7 @@ class HealthTest {
         try (CommandCluster cluster = new CommandCluster(directory, 3)) {
             Clients regent = Clients.of(cluster);
             cluster.createTopic("wide", Map.of(), List.of(List.of(1, 2, 3)));
+            cluster.createTopic("surviving", Map.of(), List.of(List.of(1)));
             cluster.createTopic("single", Map.of(), List.of(List.of(2)));
             cluster.createTopic(
                     Topic.GROUP_METADATA_TOPIC_NAME, Map.of(), Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
@@ -76,6 +77,10 @@ class HealthTest {
                             .exitsWith(1)
                             .out())
                     .contains("Connection refused");
+
+            cluster.stopZooKeeper();
+            regent.produce("a\n", "surviving").exitsWith(0);
+            assertThat(regent.run("health").exitsWith(1).out()).contains("brokers 2,3 are down", "single-0");
         }
     }
 

@@ -112,6 +112,10 @@ public final class CommandCluster implements AutoCloseable {
         brokers.remove(id).shutdown();
     }
 
+    public void stopZooKeeper() throws IOException {
+        server.close();
+    }
+
     /** Returns when each partition has a leader. */
     public void createTopic(String name, Map<String, String> config, List<List<Integer>> replicas) throws Exception {
         Map<Integer, List<Integer>> assignment =

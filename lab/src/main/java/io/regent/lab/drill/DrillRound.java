@@ -311,15 +311,21 @@ final class DrillRound implements Scene {
     }
 
     @Override
-public boolean awaitDeclaredDead(BrokerAddress broker) {
-boolean dead = await(() -> metadataAbout(broker).filter(metadata -> !metadata.live().containsKey(broker.id())).isPresent());
-if (!dead) {
-mark(Stage.GAVE_UP, broker, "broker " + broker.id() + " still counts as live after " + context.waiter().timeoutMs() / 1_000 + " s");
-}
-return dead;
-}
+    public boolean awaitDeclaredDead(BrokerAddress broker) {
+        boolean dead = await(() -> metadataAbout(broker)
+                .filter(metadata -> !metadata.live().containsKey(broker.id()))
+                .isPresent());
+        if (!dead) {
+            mark(
+                    Stage.GAVE_UP,
+                    broker,
+                    "broker " + broker.id() + " still counts as live after "
+                            + context.waiter().timeoutMs() / 1_000 + " s");
+        }
+        return dead;
+    }
 
-@Override
+    @Override
     public boolean awaitInSync(BrokerAddress broker) {
         boolean inSync = await(() -> {
             boolean rejoined = metadataAbout(broker)

@@ -64,9 +64,9 @@ public interface Scene {
     boolean await(BooleanSupplier condition);
 
     /** Waits until a killed broker has left the metadata, which until then shows it in sync; false when it has not in time. */
-boolean awaitDeclaredDead(BrokerAddress broker);
+    boolean awaitDeclaredDead(BrokerAddress broker);
 
-/** Waits until a broker is in the ISR of all of its partitions; false when it is not in time. */
+    /** Waits until a broker is in the ISR of all of its partitions; false when it is not in time. */
     boolean awaitInSync(BrokerAddress broker);
 
     /** Restarts a broker that is down or shutting down, and waits until it is in sync; false when it is not in time. */

@@ -134,9 +134,12 @@ class FaultsTest {
             return condition.getAsBoolean();
         }
 
-        @Override public boolean awaitDeclaredDead(BrokerAddress broker) { return true; }
+        @Override
+        public boolean awaitDeclaredDead(BrokerAddress broker) {
+            return true;
+        }
 
-@Override
+        @Override
         public boolean awaitInSync(BrokerAddress broker) {
             events.add("await " + broker.id());
             return true;

@@ -25,28 +25,35 @@
 
   <build>
     <plugins>
-      <!-- The completion scripts, from the commands of this build. -->
+      <!-- The completion scripts, from the commands of this build. This plugin runs the JDK that compiled them, which Ant does not. -->
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.1</version>
+        <configuration>
+          <executable>java</executable>
+        </configuration>
         <executions>
           <execution>
-            <id>write-completions</id>
+            <id>complete-bash</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>run</goal>
+              <goal>exec</goal>
             </goals>
             <configuration>
-              <target>
-                <mkdir dir="${share}/bash-completion/completions"/>
-                <mkdir dir="${share}/zsh/site-functions"/>
-                <java classname="io.regent.cli.Main" classpathref="maven.runtime.classpath" fork="true" failonerror="true" logError="true" output="${share}/bash-completion/completions/regent">
-                  <arg line="completion bash"/>
-                </java>
-                <java classname="io.regent.cli.Main" classpathref="maven.runtime.classpath" fork="true" failonerror="true" logError="true" output="${share}/zsh/site-functions/_regent">
-                  <arg line="completion zsh"/>
-                </java>
-              </target>
+              <commandlineArgs>-classpath %classpath io.regent.cli.Main completion bash</commandlineArgs>
+              <outputFile>${share}/bash-completion/completions/regent</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>complete-zsh</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <commandlineArgs>-classpath %classpath io.regent.cli.Main completion zsh</commandlineArgs>
+              <outputFile>${share}/zsh/site-functions/_regent</outputFile>
             </configuration>
           </execution>
         </executions>

@@ -21,17 +21,19 @@
   <properties>
     <package>${project.build.directory}/regent-${project.version}.tar.gz</package>
     <share>${project.build.directory}/share</share>
+    <!-- The toolchain's, when Maven runs on a JDK that is too old for Regent. -->
+    <java.command>java</java.command>
   </properties>
 
   <build>
     <plugins>
-      <!-- The completion scripts, from the commands of this build. This plugin runs the JDK that compiled them, which Ant does not. -->
+      <!-- The completion scripts, from the commands of this build. Unlike Ant, this plugin knows the toolchain. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.5.1</version>
         <configuration>
-          <executable>java</executable>
+          <executable>${java.command}</executable>
         </configuration>
         <executions>
           <execution>
@@ -194,4 +196,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- No toolchain is selected when Maven's own JDK is new enough, and the java on the PATH may be an older one. -->
+    <profile>
+      <id>jdk-of-maven</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
+      <properties>
+        <java.command>${java.home}/bin/java</java.command>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -2,6 +2,7 @@ package io.regent.broker.api.records;
 
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.replica.TopicTraffic;
+import io.regent.broker.replica.serving.FetchSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,10 @@ record DownConversion(
         for (FetchableTopicResponse topic : response.data().responses()) {
             for (int i = 0; i < topic.partitions().size(); i++) {
                 PartitionData partition = topic.partitions().get(i);
+                if (FetchSet.isRefusal(partition)) {
+                    // Another error would show that a forbidden topic exists, and how it is configured.
+                    continue;
+                }
                 TopicIdPartition id = new TopicIdPartition(topic.topicId(), partition.partitionIndex(), topic.topic());
                 Errors error = refusal(id, partition, version);
                 if (error == Errors.NONE && version <= LAST_WITH_FORMAT_1) {

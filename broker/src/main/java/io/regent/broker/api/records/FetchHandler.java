@@ -104,12 +104,10 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         boolean follower = body.isFromFollower() && access.allowsOnCluster(AclOperation.CLUSTER_ACTION);
         switch (sessions.context(body, new SessionOwner(request.context().principal, follower), replicas.fetches())) {
             case FetchContext.Refused refused -> request.reply(refused.response());
-            case FetchContext.Accepted context ->
-                serve(
-                        request,
-                        params(request, body),
-                        context,
-                        new Rights(access, body.isFromFollower(), follower, metadata));
+            case FetchContext.Accepted context -> {
+                Rights rights = new Rights(access, body.isFromFollower(), follower, metadata);
+                serve(request, params(request, body, isolation(body, context, rights)), context, rights);
+            }
         }
     }
 
@@ -209,7 +207,19 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         return FetchResponse.partitionResponse(partition, error).setRecords(MemoryRecords.EMPTY);
     }
 
-    private FetchParams params(Request request, FetchRequest body) {
+    /** As in Kafka, an unknown level fails the request only if there is a partition to read. */
+    private static FetchIsolation isolation(FetchRequest body, FetchContext.Accepted context, Rights rights) {
+        try {
+            return FetchIsolation.of(body);
+        } catch (IllegalArgumentException unknown) {
+            if (context.partitions().admitsAny(rights)) {
+                throw unknown;
+            }
+            return FetchIsolation.TXN_COMMITTED;
+        }
+    }
+
+    private FetchParams params(Request request, FetchRequest body, FetchIsolation isolation) {
         int bytes = Math.min(Math.min(body.maxBytes(), maxBytes), request.maxRecordBytes());
         Optional<ClientMetadata> client = body.version() < FIRST_WITH_RACK
                 ? Optional.empty()
@@ -226,7 +236,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
                 body.maxWait(),
                 Math.min(body.minBytes(), bytes),
                 bytes,
-                FetchIsolation.of(body),
+                isolation,
                 client);
     }
 
@@ -276,13 +286,16 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         }
     }
 
+    /** A topic gets its beans when it is counted, so names that a client has made up must not count. */
     private void countForConsumer(FetchResponse response) {
         for (FetchableTopicResponse topic : response.data().responses()) {
             int bytes = 0;
+            boolean admitted = false;
             for (FetchResponseData.PartitionData partition : topic.partitions()) {
                 bytes += FetchResponse.recordsSize(partition);
+                admitted |= !FetchSet.isRefusal(partition);
             }
-            if (topic.topic() != null) {
+            if (admitted) {
                 replicas.traffic().sentToConsumer(topic.topic(), bytes);
             }
         }

@@ -19,6 +19,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -287,11 +288,7 @@ public final class FetchSet {
 
     /** Decides whether this request reads the slot. @return the spell that a follower's read may begin, or null */
     private IdleSpell admit(FetchSlot slot, FetchParams params, Admission admission) {
-        slot.refusal = slot.topic.denied
-                ? Errors.TOPIC_AUTHORIZATION_FAILED
-                : slot.topic.name == null
-                        ? Errors.UNKNOWN_TOPIC_ID
-                        : admission.exists(slot.id.topicPartition()) ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        slot.refusal = refusal(slot, admission);
         if (slot.refusal != Errors.NONE) {
             unsubscribe(slot);
             return null;
@@ -303,6 +300,34 @@ public final class FetchSet {
         IdleSpell idle = params.isFromFollower() ? new IdleSpell(lastRequestMs) : null;
         slot.replaceIdleSpell(idle);
         return idle;
+    }
+
+    private static Errors refusal(FetchSlot slot, Admission admission) {
+        if (slot.topic.denied) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        if (slot.topic.name == null) {
+            return Errors.UNKNOWN_TOPIC_ID;
+        }
+        return admission.exists(slot.id.topicPartition()) ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+
+    /** Whether this entry of a response is for a partition that is forbidden or does not exist. */
+    public static boolean isRefusal(FetchResponseData.PartitionData sent) {
+        short code = sent.errorCode();
+        return code == Errors.TOPIC_AUTHORIZATION_FAILED.code()
+                || code == Errors.UNKNOWN_TOPIC_ID.code()
+                || code == Errors.UNKNOWN_TOPIC_OR_PARTITION.code();
+    }
+
+    /** Whether any partition exists and may be read. Looks at all of them, and takes the monitor itself. */
+    public synchronized boolean admitsAny(Admission admission) {
+        if (admission.isRestricted()) {
+            authorize(admission);
+        }
+        return topics.values().stream()
+                .flatMap(topic -> topic.slots.values().stream())
+                .anyMatch(slot -> refusal(slot, admission) == Errors.NONE);
     }
 
     /**

@@ -239,6 +239,21 @@ class DownConversionTest {
     }
 
     @Test
+    void aForbiddenTopicDoesNotShowItsCompression() {
+        config = Optional.of(new LogConfig(Map.of("compression.type", "zstd")));
+        TopicIdPartition id = new TopicIdPartition(Uuid.ZERO_UUID, 0, TOPIC);
+        FetchResponse response = FetchResponse.of(
+                Errors.NONE,
+                0,
+                0,
+                new LinkedHashMap<>(Map.of(id, FetchHandler.refusal(id, Errors.TOPIC_AUTHORIZATION_FAILED))));
+
+        new DownConversion(any -> config, traffic, converters, cache).adapt(response, (short) 9, NO_LIMIT, Map.of());
+
+        assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE, Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
+
+    @Test
     void aReplicaThatWasRemovedAfterTheReadGivesARetriableError() throws IOException {
         log(batch(0, 1, 10, Compression.NONE));
         config = Optional.empty();

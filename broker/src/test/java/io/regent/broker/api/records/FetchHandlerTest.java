@@ -1,7 +1,9 @@
 package io.regent.broker.api.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.yammer.metrics.core.MetricName;
 import io.regent.broker.FakeAuthorizer;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.network.Request;
@@ -34,6 +36,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +47,8 @@ class FetchHandlerTest {
 
     private static final short VERSION = 12;
     private static final int FOREVER_MS = Integer.MAX_VALUE;
+    private static final FetchRequest.PartitionData FROM_START =
+            new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1 << 20, Optional.empty());
 
     @TempDir
     Path directory;
@@ -160,12 +165,45 @@ class FetchHandlerTest {
                 .isPositive();
     }
 
+    @Test
+    void unknownAndForbiddenTopicsGetNoBeans() {
+        TopicPartition unknown = new TopicPartition("made-up", 0);
+        TopicPartition forbidden = new TopicPartition("forbidden", 0);
+
+        handle(request(FetchMetadata.LEGACY, 0, Map.of(TestBroker.PARTITION, FROM_START, unknown, FROM_START)));
+        FakeAuthorizer.grant(Set.of());
+        handle(request(FetchMetadata.LEGACY, 0, Map.of(forbidden, FROM_START)));
+
+        assertThat(KafkaYammerMetrics.defaultRegistry().allMetrics().keySet())
+                .filteredOn(name -> name.getName().equals("BytesOutPerSec"))
+                .extracting(MetricName::getScope)
+                .contains("topic." + TestBroker.TOPIC)
+                .doesNotContain("topic.made-up", "topic.forbidden");
+    }
+
+    @Test
+    void anUnknownIsolationLevelFailsOnlyARequestWithSomethingToRead() {
+        FetchRequest request = request(FetchMetadata.LEGACY, 0, Map.of(TestBroker.PARTITION, FROM_START));
+        request.data().setIsolationLevel((byte) 9);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> handle(request));
+        FakeAuthorizer.grant(Set.of());
+        assertThat(handle(request).partition().errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+    }
+
     private Connection fetch(FetchMetadata session, int maxWaitMs) {
-        Map<TopicPartition, FetchRequest.PartitionData> named = session.isFull()
-                ? Map.of(
-                        TestBroker.PARTITION,
-                        new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1 << 20, Optional.empty()))
-                : Map.of();
+        return handle(
+                request(session, maxWaitMs, session.isFull() ? Map.of(TestBroker.PARTITION, FROM_START) : Map.of()));
+    }
+
+    private static FetchRequest request(
+            FetchMetadata session, int maxWaitMs, Map<TopicPartition, FetchRequest.PartitionData> named) {
+        return FetchRequest.Builder.forConsumer(VERSION, maxWaitMs, 1, named)
+                .metadata(session)
+                .build(VERSION);
+    }
+
+    private Connection handle(FetchRequest request) {
         RequestContext context = new RequestContext(
                 new RequestHeader(ApiKeys.FETCH, VERSION, "test-client", 1),
                 "connection",
@@ -176,12 +214,7 @@ class FetchHandlerTest {
                 ClientInformation.EMPTY,
                 false);
         Connection connection = new Connection();
-        handler.handle(new Request(
-                context,
-                FetchRequest.Builder.forConsumer(VERSION, maxWaitMs, 1, named)
-                        .metadata(session)
-                        .build(VERSION),
-                connection));
+        handler.handle(new Request(context, request, connection));
         return connection;
     }
 }

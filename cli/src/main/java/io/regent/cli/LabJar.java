@@ -1,7 +1,8 @@
 package io.regent.cli;
 
 import io.regent.cli.common.CommandProvider;
-import java.net.MalformedURLException;
+import java.io.IOException;
+import java.net.JarURLConnection;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -31,16 +32,17 @@ final class LabJar {
     private static ClassLoader loader() {
         ClassLoader parent = LabJar.class.getClassLoader();
         try {
-            Path own = Path.of(LabJar.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
+            // Not the code source: a class from an archive has none once the jars that the archive was made from have
+            // moved.
+            if (!(LabJar.class.getResource("LabJar.class").openConnection() instanceof JarURLConnection inside)) {
+                return parent;
+            }
+            Path own = Path.of(inside.getJarFileURL().toURI());
             Path jar = own.resolveSibling(own.getFileName().toString().replaceFirst("^cli-", "lab-"));
             return Files.isRegularFile(jar)
                     ? new URLClassLoader(new URL[] {jar.toUri().toURL()}, parent)
                     : parent;
-        } catch (URISyntaxException | MalformedURLException e) {
+        } catch (URISyntaxException | IOException e) {
             throw new IllegalStateException("Cannot locate the jar of the regent command", e);
         }
     }

@@ -15,6 +15,7 @@ import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +91,32 @@ class PackageIT {
                 System.out.println(Files.readString(log));
             }
         }
+    }
+
+    @Test
+    @Tag("long")
+    void itRunsAfterAMoveWithTheArchiveFromItsFormerPlace(@TempDir Path own) throws Exception {
+        UnpackedPackage before = UnpackedPackage.in(own, "before");
+        Path cache = own.resolve("cache");
+        runWithCache(before, cache, "prepare");
+        assertThat(cache).isDirectoryContaining("glob:**.classes");
+
+        Path moved = Files.move(before.home(), own.resolve("after"));
+
+        assertThat(runWithCache(new UnpackedPackage(moved, before.tools()), cache, "--help"))
+                .contains("drill");
+    }
+
+    /** Returns the output of a command that succeeded. */
+    private static String runWithCache(UnpackedPackage from, Path cache, String argument) throws Exception {
+        Path output = cache.resolveSibling("output");
+        ProcessBuilder builder =
+                from.process(List.of(from.home().resolve("bin/regent").toString(), argument), output);
+        builder.environment().put("REGENT_CACHE_DIR", cache.toString());
+        int exitCode = builder.start().waitFor();
+        String printed = Files.readString(output);
+        assertThat(exitCode).as(printed).isZero();
+        return printed;
     }
 
     private static boolean serves(int port) throws IOException {

@@ -14,7 +14,7 @@ final class Deliveries {
     private long refused;
     private long unacknowledged;
 
-    /** @param warnings told of the first lines that are refused */
+    /** @param warnings receives a message for each of the first refused lines */
     Deliveries(Consumer<String> warnings) {
         this.warnings = warnings;
     }

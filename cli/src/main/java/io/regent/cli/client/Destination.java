@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The cluster that a command was told to use. Immutable.
+ * The cluster that a command connects to. Immutable.
  *
  * @param addresses each as host:port
  * @param local present if the addresses are those of a local cluster

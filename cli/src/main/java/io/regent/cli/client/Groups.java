@@ -24,7 +24,7 @@ final class Groups {
 
     /**
      * @param names none for all groups
-     * @param warnings told if groups may be missing
+     * @param warnings receives a message if groups may be missing
      * @throws CommandFailure with the nearest name, if one of the groups does not exist
      */
     static List<GroupReport> read(ClusterClient cluster, List<String> names, Consumer<String> warnings) {

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** The broker's keys while {@link Setup} translates them, and what the user is to be told. One thread. */
+/** The broker's keys while {@link Setup} translates them, and the messages for the user. One thread. */
 final class Draft {
 
     static final String LISTENERS = "listeners";

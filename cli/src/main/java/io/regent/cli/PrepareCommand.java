@@ -5,6 +5,7 @@ import io.regent.cli.node.ClassArchive;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code regent prepare}: records the class archive that makes starts and failovers fast. */
@@ -13,9 +14,12 @@ import picocli.CommandLine.Spec;
         description = {
             "Speed up all later starts on this Java. Run it once after upgrading Regent or Java.",
             "It starts a small cluster, fails it over, and archives the loaded classes in REGENT_CACHE_DIR or ~/.cache/regent.",
-            "Starting the first local cluster does this automatically."
+            "The first local cluster or drill does this in the background."
         })
 public final class PrepareCommand implements Runnable {
+    @Option(names = "--if-missing", description = "Keep an archive that exists.")
+    private boolean ifMissing;
+
     @Spec
     private CommandSpec spec;
 
@@ -25,7 +29,11 @@ public final class PrepareCommand implements Runnable {
         ClassArchive archive = ClassArchive.current()
                 .orElseThrow(() -> new CommandFailure(
                         "the location of the class archive is unknown; run this command through bin/regent"));
-        archive.record(out::println);
+        if (ifMissing) {
+            archive.recordIfMissing();
+        } else {
+            archive.record(out::println);
+        }
         out.println("Prepared: " + archive.file());
     }
 }

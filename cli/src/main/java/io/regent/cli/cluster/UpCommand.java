@@ -84,6 +84,7 @@ final class UpCommand implements Runnable {
             table.pages().forEach(out::println);
             table.nextSteps(options::suggest).forEach(out::println);
         }
+        ClassArchive.prepareInBackground(out::println);
     }
 
     /** A cluster is secured when it is created, or never: its znodes have ACLs from the start. */
@@ -214,7 +215,6 @@ final class UpCommand implements Runnable {
     }
 
     private static void bringUp(LocalCluster cluster, List<NodeName> missing, PrintWriter out) {
-        ClassArchive.prepare(out::println);
         long started = System.nanoTime();
         out.println("Starting "
                 + String.join(", ", missing.stream().map(NodeName::displayName).toList()) + " in "

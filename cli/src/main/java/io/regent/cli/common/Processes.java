@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,8 @@ public final class Processes {
 
     /** For system utilities such as {@code ps}, which need milliseconds unless the machine is overloaded. */
     public static final Duration UTILITY_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final List<Path> NICE = List.of(Path.of("/usr/bin/nice"), Path.of("/bin/nice"));
 
     private Processes() {}
 
@@ -75,6 +78,23 @@ public final class Processes {
     /** Starts a {@link #bound} command with its output in a file. */
     public static Process startBound(List<String> command, Path log) throws IOException {
         return loggingTo(log, bound(command)).start();
+    }
+
+    /**
+     * Starts a command at the lowest priority, without input or output, so that it can outlive this JVM. It stays in this session:
+     * Linux may give each session an equal share of the processors, whatever the priorities within it are.
+     */
+    public static void startInBackground(List<String> command) throws IOException {
+        Stream<String> nice = NICE.stream()
+                .filter(Files::isExecutable)
+                .limit(1)
+                .flatMap(program -> Stream.of(program.toString(), "-n", "19"));
+        new ProcessBuilder(Stream.concat(nice, command.stream()).toList())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .getOutputStream()
+                .close();
     }
 
     /**

@@ -1,10 +1,15 @@
 package io.regent.cli.node;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Processes;
 import io.regent.cli.common.TemporaryDirectory;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -18,7 +23,7 @@ import java.util.stream.Stream;
  * What a JVM has recorded during a start and a failover, so that other JVMs can skip that work: loaded and linked classes and, from Java 25
  * on, profiles. The file's name identifies one build of Regent and one of Java; the JVM ignores an archive of any other.
  *
- * <p>Immutable; any thread. Several processes may record an archive at once: it appears whole, or not at all.
+ * <p>Immutable; any thread. One process at a time records in a cache directory, and the archive appears whole or not at all.
  *
  * @param file where it is, or would be
  */
@@ -29,6 +34,10 @@ public record ClassArchive(Path file) {
     private static final int KEPT = 4;
 
     private static final String SUFFIX = ".classes";
+    private static final String PREPARING = "Preparing this Java for fast starts (once, about a minute)";
+
+    /** The JVM that prepares in the background only waits for the one that records. */
+    private static final List<String> SMALL_JVM = List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     /** The archive of this build and this Java. Empty in a process that {@code bin/regent} has not started. */
     public static Optional<ClassArchive> current() {
@@ -36,17 +45,38 @@ public record ClassArchive(Path file) {
     }
 
     /**
-     * Records the archive for the nodes that a command is about to start, if it does not exist. Nodes also start without
-     * it, so the command continues if it cannot be recorded.
+     * Waits until the archive exists, for a command that compares speeds. Nodes also start without it, so the command continues if
+     * it cannot be recorded.
      */
     public static void prepare(Consumer<String> out) {
-        current().filter(archive -> !archive.exists() && archive.isWritable()).ifPresent(archive -> {
+        missing().ifPresent(archive -> {
+            out.accept(PREPARING);
             try {
-                archive.record(out);
+                archive.recordIfMissing();
             } catch (CommandFailure e) {
                 out.accept("Continuing without a class archive: " + e.getMessage());
             }
         });
+    }
+
+    /**
+     * Starts a process of the lowest priority that records the archive, unless the archive exists or is being recorded. The process
+     * outlives this command, which calls this last, so that the recording delays neither its start nor its measurements.
+     */
+    public static void prepareInBackground(Consumer<String> out) {
+        missing().filter(archive -> !archive.isBeingRecorded()).ifPresent(archive -> {
+            try {
+                Processes.startInBackground(RegentJvm.command(SMALL_JVM, "prepare", "--if-missing"));
+                out.accept(
+                        "Preparing this Java for faster starts and failovers in the background (once, about a minute).");
+            } catch (IOException e) {
+                out.accept("Cannot prepare this Java for faster starts: " + e.getMessage());
+            }
+        });
+    }
+
+    private static Optional<ClassArchive> missing() {
+        return current().filter(archive -> !archive.exists() && archive.isWritable());
     }
 
     public boolean exists() {
@@ -73,17 +103,41 @@ public record ClassArchive(Path file) {
      * @throws CommandFailure when that leaves no archive
      */
     public void record(Consumer<String> out) {
-        out.accept("Preparing this Java for fast starts (once, about a minute)");
-        try {
-            Files.createDirectories(file.getParent());
-            Files.deleteIfExists(file);
-            try (TemporaryDirectory cluster = new TemporaryDirectory("regent-prepare-")) {
-                recordWith(cluster.path());
+        out.accept(PREPARING);
+        record(true);
+    }
+
+    /** Like {@link #record}, but keeps an archive that exists, or that another process has recorded while this one waited for it. */
+    public void recordIfMissing() {
+        record(false);
+    }
+
+    private void record(boolean replace) {
+        try (FileChannel channel = openLock();
+                FileLock lock = channel.lock()) {
+            if (replace || !exists()) {
+                Files.deleteIfExists(file);
+                try (TemporaryDirectory cluster = new TemporaryDirectory("regent-prepare-")) {
+                    recordWith(cluster.path());
+                }
+                deleteOldest();
             }
-            deleteOldest();
         } catch (IOException e) {
             throw new CommandFailure("cannot write " + file + ": " + e, e);
         }
+    }
+
+    private boolean isBeingRecorded() {
+        try (FileChannel channel = openLock();
+                FileLock lock = channel.tryLock()) {
+            return lock == null;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private FileChannel openLock() throws IOException {
+        return FileChannel.open(Files.createDirectories(file.getParent()).resolve("prepare.lock"), CREATE, WRITE);
     }
 
     private void recordWith(Path cluster) throws IOException {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code regent zookeeper} in processes of its own, since its settings become system properties. */
-@Tag("long")
+@Tag("thorough")
 class SecuredZooKeeperNodeTest {
 
     private static final String HOST = "127.0.0.1";

@@ -6,6 +6,7 @@ import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Mistakes;
+import io.regent.cli.node.ClassArchive;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.load.Workload;
@@ -173,6 +174,14 @@ public final class DrillCommand implements Callable<Integer> {
             out.println("The drill is valid, and was not run. Its faults: " + plan.summary());
             return 0;
         }
+        int exitCode = run(plan, shape, invocation, out);
+        if (given == null && shape.isPresent()) {
+            ClassArchive.prepareInBackground(out::println);
+        }
+        return exitCode;
+    }
+
+    private int run(DrillPlan plan, Optional<ClusterShape> shape, Invocation invocation, PrintWriter out) {
         Workload workload = options.workload();
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {

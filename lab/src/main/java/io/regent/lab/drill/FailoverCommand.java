@@ -1,5 +1,6 @@
 package io.regent.lab.drill;
 
+import io.regent.cli.node.ClassArchive;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.FailoverReport;
 import io.regent.lab.drill.report.FailoverResult;
@@ -75,6 +76,7 @@ public final class FailoverCommand implements Callable<Integer> {
                 .map(name -> chosen.find(name, out))
                 .toList();
         List<FailoverResult> results = new ArrayList<>();
+        ClassArchive.prepare(out::println);
         for (DrilledSystem system : systems) {
             results.add(new FailoverResult(system.name(), drilled(system, plan, shape, out)));
             out.println();

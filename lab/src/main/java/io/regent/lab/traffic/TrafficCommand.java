@@ -5,6 +5,7 @@ import static io.regent.cli.common.CommandFailure.requireWithin;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import io.regent.cli.node.BrokerJvm;
+import io.regent.cli.node.ClassArchive;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.lab.drill.SystemOptions;
 import io.regent.lab.drill.system.ClusterShape;
@@ -252,6 +253,7 @@ public final class TrafficCommand implements Callable<Integer> {
             KafkaLauncher kafka = kafka(out);
             systems.add(new OnZooKeeper("Kafka " + kafka.version(), kafka));
         }
+        ClassArchive.prepare(out::println);
         return systems;
     }
 

@@ -1,7 +1,6 @@
 package io.regent.lab.drill.system;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ClassArchive;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.lab.node.KRaftLauncher;
@@ -58,7 +57,6 @@ public sealed interface DrilledSystem {
     record OnZooKeeper(String name, NodeLauncher launcher) implements DrilledSystem {
         @Override
         public OwnCluster start(ClusterShape shape, Consumer<String> progress) {
-            ClassArchive.prepare(progress);
             progress.accept(
                     "Starting " + (shape.zooKeepers() == 1 ? "ZooKeeper" : shape.zooKeepers() + " ZooKeeper servers")
                             + " and " + shape.brokers() + " brokers of " + launcher.name());

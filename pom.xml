@@ -46,6 +46,9 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
 
+    <!-- "mvn validate -Dformat=apply" formats the code. -->
+    <format>check</format>
+
     <kafka.version>3.9.2</kafka.version>
     <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
@@ -73,10 +76,18 @@
     <selenium.version>4.53.0</selenium.version>
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.102.0</palantir.version>
-    <!-- A hung test must end. The set-up of a test class may first have to record the class archive. -->
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dregent.no.warm.up=true -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
-    <!-- Tests with this tag take minutes each and have a command of their own: mvn verify -Plong -->
-    <test.excluded>long</test.excluded>
+    <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->
+    <test.jvm.compiler>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- The time limits end a test that hangs. -->
+    <test.jvm.args>-Xmx1g -Dregent.no.warm.up=true -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
+    <!-- The level of tests that runs, as an expression of tags. Each test is in exactly one level: docs/development/testing.md. -->
+    <test.level>!thorough &amp; !long</test.level>
+    <it.level>${test.level}</it.level>
+    <!-- Where each test class's output is kept. If this is empty, the output is printed as it comes. -->
+    <test.output>${project.build.directory}/test-output</test.output>
+    <!-- The file to which all test JVMs of one run append the time of each class. -->
+    <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
+    <test.times>${maven.multiModuleProjectDirectory}/target/test-times/${maven.build.timestamp}.txt</test.times>
   </properties>
 
   <dependencyManagement>
@@ -324,37 +335,7 @@
           <version>3.14.0</version>
           <configuration>
             <release>21</release>
-            <fork>true</fork>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-Xlint:all,-path,-processing,-serial,-classfile,-this-escape,-try</arg>
-              <arg>-Werror</arg>
-              <arg>-parameters</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
-              <!-- A compiler that runs for seconds gains nothing by optimizing itself. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
+            <parameters>true</parameters>
           </configuration>
         </plugin>
         <plugin>
@@ -365,15 +346,16 @@
             <!-- Tests that talk to ZooKeeper mostly wait for it. -->
             <forkCount>4</forkCount>
             <!-- Only inside a longer text does the plugin replace the number of the fork. -->
-            <argLine>${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.compiler} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The module test-support prints a line a class, and the output of classes that failed. -->
             <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
               <disable>true</disable>
             </statelessTestsetInfoReporter>
-            <excludedGroups>${test.excluded}</excludedGroups>
+            <groups>${test.level}</groups>
             <systemPropertyVariables>
-              <regent.test.output>${project.build.directory}/test-output</regent.test.output>
+              <regent.test.output>${test.output}</regent.test.output>
+              <regent.test.times>${test.times}</regent.test.times>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -383,14 +365,14 @@
           <version>3.6.1</version>
           <configuration>
             <!-- Clusters mostly start, or wait for a time-out. -->
-            <forkCount>2</forkCount>
+            <forkCount>3</forkCount>
             <!-- Only inside a longer text does the plugin replace the number of the fork. -->
-            <argLine>${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.compiler} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
               <disable>true</disable>
             </statelessTestsetInfoReporter>
-            <excludedGroups>${test.excluded}</excludedGroups>
+            <groups>${it.level}</groups>
             <!-- Ends a test that hangs; each wait has a shorter bound of its own. Any test may be the first to start a node,
                  and then waits for the class archive, which takes minutes on a busy machine. -->
             <properties>
@@ -400,7 +382,8 @@
               </configurationParameters>
             </properties>
             <systemPropertyVariables>
-              <regent.test.output>${project.build.directory}/test-output</regent.test.output>
+              <regent.test.output>${test.output}</regent.test.output>
+              <regent.test.times>${test.times}</regent.test.times>
             </systemPropertyVariables>
           </configuration>
           <executions>
@@ -486,18 +469,131 @@
   </build>
 
   <profiles>
-    <!-- All tests, those that take minutes each among them. -->
+    <!-- The second level, which .ci/run runs after the first: the other tests that guard records, rights, memory or a promise. -->
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <test.level>thorough &amp; !long</test.level>
+      </properties>
+    </profile>
+    <!-- The third level: benchmarks, endurance, and old versions of Kafka. -->
     <profile>
       <id>long</id>
       <properties>
-        <test.excluded/>
+        <test.level>long</test.level>
       </properties>
+    </profile>
+    <!-- A test that is named runs whatever its level is. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.level>any() | none()</test.level>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.level>any() | none()</it.level>
+      </properties>
+    </profile>
+    <!-- -Dquick builds without linters, for the scripts in bin. It has its own directory, so that a later build with linters does not
+         take its classes for checked. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.compiler.proc>none</maven.compiler.proc>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/quick</directory>
+      </build>
+    </profile>
+    <!-- bin/test names the source file of its test. The modules that do not have that file do not compile their tests. -->
+    <profile>
+      <id>other-module</id>
+      <activation>
+        <property>
+          <name>test.source</name>
+        </property>
+        <file>
+          <missing>${basedir}/src/test/java/${test.source}</missing>
+        </file>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <!-- Every warning of the compiler or of Error Prone is an error. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <arg>-Xlint:all,-path,-processing,-serial,-classfile,-this-escape,-try</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
+                <!-- For a compiler of another JDK than Maven's, which is a process of its own. .mvn/jvm.config has the same for Maven's. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- The formatter parses with the JDK that runs Maven, so it needs one that knows the language level. -->
     <profile>
       <id>format</id>
       <activation>
         <jdk>[21,)</jdk>
+        <property>
+          <name>!quick</name>
+        </property>
       </activation>
       <build>
         <plugins>
@@ -517,7 +613,7 @@
               <execution>
                 <phase>validate</phase>
                 <goals>
-                  <goal>check</goal>
+                  <goal>${format}</goal>
                 </goals>
               </execution>
             </executions>

@@ -141,4 +141,29 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <!-- Only the optimizing compiler reorders and hoists memory accesses, so only it exposes a missing fence. It starts early and
+               in the foreground here, so that short tests run its code. -->
+          <execution>
+            <id>production-compiler</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>concurrent &amp; (${test.level})</groups>
+              <forkCount>2</forkCount>
+              <argLine>@../conf/broker.jvm -XX:CompileThresholdScaling=0.1 -Xbatch ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
+              <reportNameSuffix>production-compiler</reportNameSuffix>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -26,6 +26,8 @@
   </properties>
 
   <build>
+    <!-- Also with -Dquick: tests and people look for the packages here, and this module compiles nothing. -->
+    <directory>${project.basedir}/target</directory>
     <plugins>
       <!-- The completion scripts, from the commands of this build. Unlike Ant, this plugin knows the toolchain. -->
       <plugin>

@@ -10,6 +10,11 @@
   <name>Regent :: it-tests</name>
   <description>Tests of whole processes, Apache Kafka's and its clients' among them</description>
 
+  <properties>
+    <!-- Whether nodes start from a class archive. Recording it takes longer than a single test gains from it. -->
+    <test.archive>true</test.archive>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
@@ -54,8 +59,36 @@
           <systemPropertyVariables>
             <regent.home>${project.basedir}/..</regent.home>
             <regent.peers>${project.basedir}/peers</regent.peers>
+            <regent.test.archive>${test.archive}</regent.test.archive>
           </systemPropertyVariables>
         </configuration>
+      </plugin>
+      <!-- This module is built last, so every run of "verify" ends with this list. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>slowest-classes</id>
+            <phase>post-integration-test</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target>
+                <concat>
+                  <header filtering="false">The ten slowest test classes of this run:${line.separator}</header>
+                  <fileset file="${test.times}" erroronmissingdir="false"/>
+                  <filterchain>
+                    <sortfilter reverse="true"/>
+                    <headfilter lines="10"/>
+                  </filterchain>
+                </concat>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

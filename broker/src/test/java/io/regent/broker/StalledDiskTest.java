@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A broker process with a heap of 256 MB, whose log takes no writes for 12 s while producers keep sending. */
-@Tag("long")
+@Tag("thorough")
 class StalledDiskTest {
     private static final TopicPartition PARTITION = new TopicPartition("events", 0);
     private static final Duration STALL = Duration.ofSeconds(12);

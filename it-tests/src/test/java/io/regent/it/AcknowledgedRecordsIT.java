@@ -87,7 +87,7 @@ class AcknowledgedRecordsIT {
         cutOffLeader(Duration.ofSeconds(2));
     }
 
-    @Tag("long")
+    @Tag("thorough")
     @Test
     void aLeaderThatOnlyClientsReachRefusesWritesThroughoutALongCut() throws Exception {
         cutOffLeader(Duration.ofSeconds(25));

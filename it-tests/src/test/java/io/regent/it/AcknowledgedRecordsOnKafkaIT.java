@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Apache Kafka's brokers under a Regent node with the role controller only keep what they keep under their own controller. */
-@Tag("long")
+@Tag("thorough")
 class AcknowledgedRecordsOnKafkaIT {
     @TempDir
     private static Path directory;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The scenarios of Kafka's own system tests, under acks=all load with three replicas and min.insync.replicas=2: each acknowledged
  * record is consumed once.
  */
+@Tag("thorough")
 class BounceIT {
 
     private static final int MANY_ROUNDS = 5;

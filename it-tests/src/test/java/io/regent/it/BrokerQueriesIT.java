@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The controller's queries to brokers of Apache Kafka 3.9, Apache Kafka 3.0 and Regent. */
-@Tag("long")
+@Tag("thorough")
 class BrokerQueriesIT {
 
     private static final int CONTROLLER = 1;

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.RegentLauncher;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class ClassArchiveIT {
 
     @Test
     void nodesStartFromAnArchiveOfTheirClasses() {
-        NodeArguments.use();
+        NodeArguments.useArchive();
         String expected = Runtime.version().feature() >= 25 ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
         assertThat(new RegentLauncher().brokerCommand(Path.of("server.properties")))
                 .filteredOn(option -> option.startsWith(expected))

@@ -20,10 +20,12 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The image's entry point, health check and tools with real brokers, in the environments of compose files. */
+@Tag("thorough")
 class ContainerIT {
 
     private static final String SECRET = "s3cret-word";

@@ -8,10 +8,12 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A preferred node with the role controller only joins two brokers under load, stops, returns and is killed. */
+@Tag("thorough")
 class ControllerOnlyIT {
 
     private static final String TOPIC = "orders";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A preferred Regent node with the role controller only is added to a running cluster of Apache Kafka brokers, and removed again.
  */
-@Tag("long")
+@Tag("thorough")
 class ControllerOnlyOverKafkaIT {
 
     private static final int KAFKA = 1;

@@ -28,7 +28,7 @@ class DrillIT {
     private static final Pattern LONGEST_GAP = Pattern.compile("\"longestGapMs\" : ([0-9.]+)");
     private static final int LONG_SESSION_MS = 40_000;
 
-    @Tag("long")
+    @Tag("thorough")
     @Test
     void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
         Path html = directory.resolve("report.html");
@@ -40,13 +40,13 @@ class DrillIT {
         assertThat(report).containsPattern("lost\\s+0").containsPattern("duplicated\\s+0");
     }
 
-    @Tag("long")
+    @Tag("thorough")
     @Test
     void aKilledLeaderLosesNothingWhenDeathsAreDetectedByTheSessionOnly() throws Exception {
         killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000));
     }
 
-    @Tag("long")
+    @Tag("thorough")
     @Test
     void aSecuredClusterLosesNothingInAKillOrACutByProxiesAndItsReportsSaySo(@TempDir Path directory) throws Exception {
         Path plan =
@@ -83,7 +83,7 @@ class DrillIT {
     }
 
     /** How soon writes go on depends on the machine, so any time is expected. */
-    @Tag("long")
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -106,6 +106,7 @@ class DrillIT {
     }
 
     /** The drill's exit code judges the plan, the broker, the throttles and the rate. */
+    @Tag("thorough")
     @Test
     void aDrainEndsAtItsRateThoughTheControllerIsKilledTwice() throws Exception {
         String report = PeerProcess.regent("drill", "--fault=drain", "--pause=0", "--expect=60000");
@@ -118,7 +119,7 @@ class DrillIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("thorough")
     void aSecuredClusterIsDrainedTwiceAndThenLosesItsLastBroker(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(
                 directory.resolve("drain.drill"),
@@ -134,7 +135,7 @@ class DrillIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("thorough")
     void staggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(directory.resolve("power.drill"), "power --victims 3 --stagger 500 --damaged 1");
 
@@ -143,7 +144,7 @@ class DrillIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("thorough")
     void recordsThatAllReplicasLoseAreNotBlamedOnTheFailover() throws Exception {
         NodeArguments.use();
         PeerProcess.Result result = PeerProcess.run(
@@ -156,7 +157,7 @@ class DrillIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("thorough")
     void withoutNamespacesProxiesCutABrokerOff() throws Exception {
         NodeArguments.use();
         List<String> command = RegentJvm.command(
@@ -170,6 +171,7 @@ class DrillIT {
                 .contains("connected by proxies", "leaders moved", "Nothing acknowledged was lost.");
     }
 
+    @Tag("thorough")
     @Test
     void aDrillThatIsKilledLeavesNoProcessAndNoClusterBehind(@TempDir Path directory) throws Exception {
         NodeArguments.use();
@@ -204,7 +206,7 @@ class DrillIT {
         assertThat(report).containsPattern("duplicated\\s+0");
     }
 
-    @Tag("long")
+    @Tag("thorough")
     @Test
     void aDrillThatIsInterruptedLeavesNoTopicInTheUsersCluster() throws Exception {
         try (ItCluster own = ItCluster.start(1, Map.of());

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The programs by which Apache Kafka tests exactly once, while brokers and their own instances are killed in turn. */
-@Tag("long")
+@Tag("thorough")
 class ExactlyOnceIT {
     private static final String STREAMS = "org.apache.kafka.streams.tests.StreamsEosTest";
     private static final String STREAMS_GROUP = "EosTest";

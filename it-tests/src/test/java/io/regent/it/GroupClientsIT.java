@@ -199,7 +199,7 @@ class GroupClientsIT {
                         "-Xmx64m",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
-                        jars + ":target/test-classes",
+                        jars + ":" + PeerProcess.testClasses(),
                         GroupMembers.class.getName()),
                 assignor.getName());
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A paused process under acks=all load: it counts as dead long before its session ends, and rejoins when it resumes. */
+@Tag("thorough")
 class HungNodeIT {
 
     private static final String TOPIC = "held";
@@ -70,7 +71,6 @@ class HungNodeIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aHungKafkaControllerIsReplacedByARegentNodeAndComesBackByItself() throws Exception {
         int regent = 1;

@@ -6,9 +6,11 @@ import io.regent.cli.node.ActiveController;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two Regent brokers with an Apache Kafka broker as the controller, as in a Kafka cluster to which Regent brokers are added. */
+@Tag("thorough")
 class KafkaControllerIT {
 
     private static final int KAFKA = 1;

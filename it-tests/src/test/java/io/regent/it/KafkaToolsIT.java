@@ -21,9 +21,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Apache Kafka's own command-line tools, unchanged, against three Regent brokers. */
+@Tag("thorough")
 class KafkaToolsIT {
 
     @AutoClose

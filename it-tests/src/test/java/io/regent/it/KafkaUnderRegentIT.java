@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three Apache Kafka brokers under a Regent controller recover by themselves from failures that hit all of them at once. */
+@Tag("thorough")
 class KafkaUnderRegentIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     /** Longer than the detection of a death takes, shorter than a session. */
@@ -110,7 +111,6 @@ class KafkaUnderRegentIT {
         }
     }
 
-    @Tag("long")
     @RepeatedTest(5)
     void everyIsrIsFullAgainAfterAllBrokersAndZooKeeperWereKilledAtOnce() throws Exception {
         createTopic();
@@ -139,7 +139,6 @@ class KafkaUnderRegentIT {
         }
     }
 
-    @Tag("long")
     @Test
     void noTransactionHangsAfterTheControllerWasKilledWithAllBrokersAndZooKeeper() throws Exception {
         int partitions = 30;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A preferred Regent node with the role controller only joins two brokers of Apache Kafka as docs/guide/joining.md says, controls
  * them, and leaves. Each test is a row of that page's table of versions.
  */
+@Tag("thorough")
 class KafkaVersionsIT {
 
     private static final int KAFKA = 1;

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The process of a broker whose only log directory fails has to end, so that a supervisor can restart it. */
+@Tag("thorough")
 class LastDiskIT {
 
     private static final int TIMEOUT_MS = 10_000;

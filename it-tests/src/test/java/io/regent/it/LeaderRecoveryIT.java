@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which replica leads after the last members of an ISR have failed, and that one does without an operator. */
-@Tag("long")
+@Tag("thorough")
 class LeaderRecoveryIT {
     private static final String RECOVERY_TIMEOUT = "regent.leader.recovery.timeout.ms";
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regent's nodes are replaced by Apache Kafka 3.9, which then migrates to KRaft, step by step as docs/guide/leaving.md says. */
+@Tag("thorough")
 class LeaveForKRaftIT {
 
     private static final List<Integer> BROKERS = List.of(1, 2);
@@ -102,7 +103,6 @@ class LeaveForKRaftIT {
                 .doesNotContainAnyElementsOf(producersOf(LIVE));
     }
 
-    @Tag("long")
     @Test
     void forgottenNodesDoNotDisturbTheMigrationAndReturnWithAllRecordsAfterTheWayBack() throws Exception {
         int kafka = 1;

@@ -20,10 +20,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of {@code regent cluster} on one cluster of processes. */
+@Tag("thorough")
 class LocalClusterIT {
     /** The brokers need consecutive ports. */
     private static final int PORT_ATTEMPTS = 20;

@@ -10,10 +10,12 @@ import org.apache.kafka.common.TopicPartitionReplica;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica is moved between two log directories of its broker, by Apache Kafka's own tool and under acks=all traffic. */
+@Tag("thorough")
 class LogDirMoveIT {
 
     private static final TopicPartitionReplica REPLICA = new TopicPartitionReplica("moved", 0, 1);

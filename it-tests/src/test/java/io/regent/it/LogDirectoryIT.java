@@ -12,12 +12,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A single broker switches between Apache Kafka and Regent several times, with the same id and log directory. Each finds all data
  * of the other.
  */
+@Tag("thorough")
 class LogDirectoryIT {
 
     private static final int BROKER = 1;

@@ -71,7 +71,7 @@ final class MixedLauncher implements NodeLauncher {
 
     private static List<String> kafkaJvm() {
         List<String> jvm = new ArrayList<>(SMALL_JVM);
-        Path logging = Path.of("target", "test-classes", "kafka-log4j.properties");
+        Path logging = PeerProcess.testClasses().resolve("kafka-log4j.properties");
         jvm.add("-Dlog4j.configuration=" + logging.toUri());
         return jvm;
     }

@@ -1,17 +1,10 @@
 package io.regent.it;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import com.google.common.base.Splitter;
 import io.regent.cli.Main;
 import io.regent.cli.node.ClassArchive;
 import io.regent.cli.node.RegentJvm;
 import java.io.File;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,7 +40,9 @@ final class NodeArguments {
             System.setProperty(
                     RegentJvm.CLASS_PATH,
                     JARS.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
-            recordArchive();
+            if (Boolean.parseBoolean(System.getProperty("regent.test.archive", "true"))) {
+                useArchive();
+            }
         }
     }
 
@@ -58,7 +53,8 @@ final class NodeArguments {
         // The work is done when the class is initialized.
     }
 
-    private static void recordArchive() {
+    /** Makes nodes start from an archive, also under {@code bin/test}, which otherwise saves the time of recording one. */
+    static void useArchive() {
         long changed = JARS.stream()
                 .mapToLong(jar -> jar.toFile().lastModified())
                 .max()
@@ -66,14 +62,6 @@ final class NodeArguments {
         Path directory = Path.of("target", "archives").toAbsolutePath();
         System.setProperty(
                 RegentJvm.ARCHIVE, directory.resolve(changed + ".classes").toString());
-        try {
-            Files.createDirectories(directory);
-            try (FileChannel channel = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
-                    FileLock lock = channel.lock()) {
-                ClassArchive.prepare(System.out::println);
-            }
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot lock " + directory, e);
-        }
+        ClassArchive.prepare(System.out::println);
     }
 }

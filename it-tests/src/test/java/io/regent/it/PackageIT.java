@@ -20,10 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The package runs where there are a Java runtime and a few POSIX tools, and writes nothing beside itself. */
+@Tag("thorough")
 class PackageIT {
 
     /** As every JVM that SIGTERM ends. */
     private static final int ENDED_BY_SIGTERM = 143;
+
+    private static final String ARCHIVE = "glob:**.classes";
 
     @TempDir
     private static Path directory;
@@ -94,12 +97,32 @@ class PackageIT {
     }
 
     @Test
-    @Tag("long")
-    void itRunsAfterAMoveWithTheArchiveFromItsFormerPlace(@TempDir Path own) throws Exception {
+    void aFirstClusterDoesNotWaitForTheArchiveAndThePackageRunsWithItAfterAMove(@TempDir Path own) throws Exception {
         UnpackedPackage before = UnpackedPackage.in(own, "before");
         Path cache = own.resolve("cache");
-        runWithCache(before, cache, "prepare");
-        assertThat(cache).isDirectoryContaining("glob:**.classes");
+        String cluster = "--dir=" + own.resolve("cluster");
+        try {
+            String printed = runWithCache(
+                    before,
+                    cache,
+                    "cluster",
+                    "up",
+                    cluster,
+                    "--brokers=1",
+                    "--port=" + TestPorts.next(),
+                    "--zookeeper-port=" + TestPorts.next());
+
+            assertThat(cache).isDirectoryNotContaining(ARCHIVE);
+            assertThat(printed).containsSubsequence("All nodes serve", "in the background");
+        } finally {
+            runWithCache(before, cache, "cluster", "down", cluster, "--purge");
+        }
+        // At the lowest priority the recording would starve beside other tests, so the test repeats it at its own.
+        assertThat(ProcessHandle.allProcesses().filter(process -> isRecordingInto(cache, process)))
+                .singleElement()
+                .matches(ProcessHandle::destroy);
+        runWithCache(before, cache, "prepare", "--if-missing");
+        assertThat(cache).isDirectoryContaining(ARCHIVE);
 
         Path moved = Files.move(before.home(), own.resolve("after"));
 
@@ -107,11 +130,20 @@ class PackageIT {
                 .contains("drill");
     }
 
+    private static boolean isRecordingInto(Path cache, ProcessHandle process) {
+        return process.info()
+                .commandLine()
+                .filter(line -> line.contains(cache.toString()) && line.endsWith("prepare --if-missing"))
+                .isPresent();
+    }
+
     /** Returns the output of a command that succeeded. */
-    private static String runWithCache(UnpackedPackage from, Path cache, String argument) throws Exception {
+    private static String runWithCache(UnpackedPackage from, Path cache, String... arguments) throws Exception {
         Path output = cache.resolveSibling("output");
-        ProcessBuilder builder =
-                from.process(List.of(from.home().resolve("bin/regent").toString(), argument), output);
+        List<String> command =
+                new ArrayList<>(List.of(from.home().resolve("bin/regent").toString()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = from.process(command, output);
         builder.environment().put("REGENT_CACHE_DIR", cache.toString());
         int exitCode = builder.start().waitFor();
         String printed = Files.readString(output);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.RegentJvm;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,9 +70,14 @@ final class PeerProcess {
         return new ProcessBuilder(command(peerOptions(peer, mainClass), arguments)).redirectErrorStream(true);
     }
 
+    /** The directory with the classes and resources of the tests. */
+    static Path testClasses() {
+        URL location = PeerProcess.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(location.toString()));
+    }
+
     private static List<String> peerOptions(String peer, String mainClass) {
-        Path testClasses = Path.of("target", "test-classes").toAbsolutePath();
-        String classPath = libraries(peer) + "/*:" + testClasses;
+        String classPath = libraries(peer) + "/*:" + testClasses();
         return List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", classPath, mainClass);
     }
 

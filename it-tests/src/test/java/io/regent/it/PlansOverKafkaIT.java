@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plans and maintenance, by the real commands, on four Apache Kafka brokers under two Regent nodes that are controllers only. */
+@Tag("thorough")
 class PlansOverKafkaIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3, 4);
     private static final int PARTITIONS = 18;
@@ -144,7 +145,6 @@ class PlansOverKafkaIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aPlanWaitsUnderKafkasControllerAndContinuesUnderRegents() throws Exception {
         createFilled(topic, PARTITIONS, List.of(4, 1, 2), 36 * MB);
@@ -177,7 +177,6 @@ class PlansOverKafkaIT {
         }
     }
 
-    @Tag("long")
     @Test
     void aBrokerInMaintenanceStaysInSyncWithoutLeadingUntilItLeaves() throws Exception {
         cluster.create(
@@ -204,7 +203,6 @@ class PlansOverKafkaIT {
         }
     }
 
-    @Tag("long")
     @Test
     void kafkasToolExecutesAFileOfPlan() throws Exception {
         createFilled(topic, 6, List.of(4, 1, 2), MB);
@@ -218,7 +216,6 @@ class PlansOverKafkaIT {
                 .doesNotContain("in progress", "rather than");
     }
 
-    @Tag("long")
     @Test
     void applyRunsAFileOfKafkasTool() throws Exception {
         createFilled(topic, 6, List.of(4, 1, 2), MB);
@@ -238,7 +235,6 @@ class PlansOverKafkaIT {
                 .doesNotContain("in progress", "rather than");
     }
 
-    @Tag("long")
     @Test
     void kafkasToolMovesAndCancelsBesideAPlanAndKeepsItsThrottles() throws Exception {
         String other = topic + "-other";

@@ -79,7 +79,7 @@ class QuickStartIT {
         Path output = directory.resolve("output");
         ProcessBuilder builder = unpacked.process(List.of("/bin/sh", "-c", line), output)
                 .directory(unpacked.home().toFile());
-        // No directory can be made there, which saves the minute of recording a class archive.
+        // No directory can be made there, so that no recording of a class archive outlives the test.
         builder.environment().put("REGENT_CACHE_DIR", "/dev/null/cache");
         Process process = builder.start();
         try {

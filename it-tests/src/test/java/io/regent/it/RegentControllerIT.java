@@ -6,9 +6,11 @@ import io.regent.cli.node.ActiveController;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two Apache Kafka brokers with a Regent broker as the controller. */
+@Tag("thorough")
 class RegentControllerIT {
 
     private static final int REGENT = 1;

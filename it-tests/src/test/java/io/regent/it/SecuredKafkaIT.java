@@ -64,13 +64,13 @@ class SecuredKafkaIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("thorough")
     void withMutualTlsBetweenBrokersAndToZooKeeper() throws Exception {
         controlsAndReplaces(ClusterSecurity.mutualTls(certificates));
     }
 
     @Test
-    @Tag("long")
+    @Tag("thorough")
     void withKerberosBetweenBrokersAndToZooKeeper() throws Exception {
         try (Kdc kdc = new Kdc(directory.resolve("kdc"))) {
             controlsAndReplaces(ClusterSecurity.kerberos(directory, certificates, kdc));

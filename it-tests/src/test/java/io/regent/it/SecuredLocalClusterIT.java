@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code regent cluster up --secure}, the files that it writes, and the commands that take them. */
+@Tag("thorough")
 class SecuredLocalClusterIT {
 
     /** The brokers need consecutive ports. */
@@ -73,7 +74,6 @@ class SecuredLocalClusterIT {
     }
 
     @Test
-    @Tag("long")
     void itSurvivesAKillAndARestartAndADrillNeedsItsCommandConfig() throws Exception {
         up(2);
         cluster("kill", "2");

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * Regent and Apache Kafka's own {@code KafkaConfig} read the same files. What Kafka takes gives the same values. What Kafka refuses is
  * refused with the name of its key, or warned of where Regent has always started with it.
  */
+@Tag("thorough")
 class ServerPropertiesIT {
     private static final String LEAST = "zookeeper.connect=127.0.0.1:2181\nlisteners=PLAINTEXT://127.0.0.1:9092\n";
 

@@ -34,6 +34,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * other clients takes from producer to consumer, before and meanwhile. It needs a quiet machine, so it runs only on request.
  */
 @EnabledIfSystemProperty(named = "phase.seconds", matches = "\\d+")
+@Tag("thorough")
 class SlowClientsIT {
     private static final int CONNECTIONS = 1_000;
     private static final Duration PHASE = Duration.ofSeconds(Integer.getInteger("phase.seconds", 10));

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The process of a broker whose heap is small: it serves the largest requests, and exits when the heap is really full. */
-@Tag("long")
+@Tag("thorough")
 class SmallHeapIT {
     private static final int PARTITIONS = 201;
     private static final int TIMEOUT_MS = 60_000;

@@ -27,7 +27,7 @@ class TransactionsIT {
             "offsets.topic.replication.factor", "3",
             "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
 
-    @Tag("long")
+    @Tag("thorough")
     @Test
     void transactionsGoOnWhileEachKafkaBrokerIsReplacedByRegentAndBack() throws Exception {
         MixedLauncher launcher = new MixedLauncher().kafka("kafka-3.9", 1, 2, 3);
@@ -73,7 +73,7 @@ class TransactionsIT {
     }
 
     /** The outcome is decided and answered, but the leader that needs the marker is away. */
-    @Tag("long")
+    @Tag("thorough")
     @Test
     void whatACoordinatorOfOneKindHasDecidedOneOfTheOtherKindCarriesOut() throws Exception {
         Map<String, String> settings = new HashMap<>(SETTINGS);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Preferred elections, as after every rolling restart, fail no transaction. */
+@Tag("thorough")
 class TransactionsUnderElectionsIT {
     private static final int PRODUCERS = 8;
     private static final int ELECTIONS = 100;
@@ -57,7 +58,6 @@ class TransactionsUnderElectionsIT {
     private final AtomicInteger commits = new AtomicInteger();
     private volatile boolean stopped;
 
-    @Tag("long")
     @Test
     void noTransactionOfEightProducersFailsDuringAHundredPreferredElections() throws Exception {
         try (ItCluster nodes = ItCluster.start(3, SETTINGS);

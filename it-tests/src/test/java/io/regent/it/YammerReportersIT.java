@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.Map;
 import javax.management.ObjectName;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kafka.metrics.reporters} with the one reporter that Apache Kafka brings, and its jars behind Regent's. */
+@Tag("thorough")
 class YammerReportersIT {
     @Test
     void kafkasCsvReporterWritesMetricsUntilItIsClosed(@TempDir Path dir) throws Exception {

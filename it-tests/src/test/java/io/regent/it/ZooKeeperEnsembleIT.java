@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Failures of servers in an ensemble of three, under acks=all load: they cost no registration, no term and no record. */
+@Tag("thorough")
 class ZooKeeperEnsembleIT {
 
     private static final String TOPIC = "steady";
@@ -119,7 +120,6 @@ class ZooKeeperEnsembleIT {
         ensemble.restart(leader);
     }
 
-    @Tag("long")
     @Test
     void aFollowerStandsStill() throws Exception {
         int follower = ensemble.follower();

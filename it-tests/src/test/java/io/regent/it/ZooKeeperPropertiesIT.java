@@ -18,10 +18,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regent and the ZooKeeper that comes with Apache Kafka read the same files: the same values, or both refuse. */
+@Tag("thorough")
 class ZooKeeperPropertiesIT {
     private static final String LEAST = "dataDir=/var/däta\nclientPort=2181\n";
     private static final List<String> VALUES = List.of(

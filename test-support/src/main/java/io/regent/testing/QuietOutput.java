@@ -1,5 +1,8 @@
 package io.regent.testing;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -8,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,17 +28,19 @@ import org.junit.platform.launcher.TestPlan;
  * is kept in a file in any case.
  *
  * <p>Works where {@value #DIRECTORY} names the directory for those files, as it does in a build by Maven, which runs each
- * class as a plan of its own. Elsewhere, as in an IDE, everything is printed as it comes.
+ * class as a plan of its own. Elsewhere, as in an IDE or under {@code bin/test}, everything is printed as it comes.
+ *
+ * <p>The time of each class is appended to the file that {@value #TIMES} names, from which the build lists the slowest classes.
  */
 public final class QuietOutput implements TestExecutionListener {
 
     static final String DIRECTORY = "regent.test.output";
+    static final String TIMES = "regent.test.times";
 
     /** The end of a long log says why a test failed; the file has the rest. */
     private static final int MAX_LINES = 1_000;
 
-    private final Optional<Path> directory =
-            Optional.ofNullable(System.getProperty(DIRECTORY)).map(Path::of);
+    private final Optional<Path> directory = pathIn(DIRECTORY);
 
     private PrintStream out;
     private PrintStream err;
@@ -45,6 +51,12 @@ public final class QuietOutput implements TestExecutionListener {
     private int skipped;
     private int failed;
     private final Set<String> skipReasons = new TreeSet<>();
+
+    private static Optional<Path> pathIn(String property) {
+        return Optional.ofNullable(System.getProperty(property))
+                .filter(value -> !value.isEmpty())
+                .map(Path::of);
+    }
 
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
@@ -123,6 +135,17 @@ public final class QuietOutput implements TestExecutionListener {
         skipReasons.forEach(reason -> System.out.println("       skipped: " + reason));
         if (failed > 0) {
             printKept();
+        }
+        pathIn(TIMES).ifPresent(times -> recordTime(times, seconds));
+    }
+
+    /** The number has a fixed width, so that sorting the lines as text sorts them by time. */
+    private void recordTime(Path times, double seconds) {
+        try {
+            Files.createDirectories(times.getParent());
+            Files.writeString(times, String.format(Locale.ROOT, "%7.1f s  %s%n", seconds, name), CREATE, APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers as processes, watched over HTTP while they work and while their controller is killed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("thorough")
 class WatchedClusterIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BROKERS = 3;
@@ -140,7 +141,6 @@ class WatchedClusterIT {
         return new ObjectMapper().readTree(broker.get("cluster").body());
     }
 
-    @Tag("long")
     @Test
     void aPrometheusServerScrapesWithoutAWarningAndFindsTheSeriesOfCommonDashboards() throws Exception {
         List<String> queries =

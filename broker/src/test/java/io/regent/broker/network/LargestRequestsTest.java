@@ -35,7 +35,7 @@ class LargestRequestsTest {
         assertAllPass(200_000, 5, key -> List.of(key.latestVersion()));
     }
 
-    @Tag("long")
+    @Tag("thorough")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     @ParameterizedTest(name = "{0} topics with names of {1} letters and a number")
     @CsvSource({"1, 243", "450, 243", "200000, 5"})

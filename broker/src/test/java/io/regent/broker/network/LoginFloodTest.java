@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A listener in a process with a heap of 256 MB, and a thousand connections that do not complete their logins. */
-@Tag("long")
+@Tag("thorough")
 class LoginFloodTest {
     private static final int CONNECTIONS = 1_000;
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);

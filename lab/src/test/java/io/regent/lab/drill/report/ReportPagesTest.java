@@ -29,7 +29,7 @@ import org.openqa.selenium.By;
 import picocli.CommandLine;
 
 /** The pages of {@code --html} in Chromium. With {@code -Dreports=DIR}, the layout of the pages in that directory is tested too. */
-@Tag("long")
+@Tag("thorough")
 class ReportPagesTest {
     private static final String MARKUP = "\"></pre></title><img src=x onerror=alert(1)><script>alert(1)</script>&amp;";
 

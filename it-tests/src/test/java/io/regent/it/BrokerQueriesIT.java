@@ -1,5 +1,6 @@
 package io.regent.it;
 
+import io.regent.metadata.LogQuestion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -142,8 +143,8 @@ class BrokerQueriesIT {
                     new PartitionId(EMPTY, number), new LogEnd(-1, 0),
                     new PartitionId(EMPTIED, number), new LogEnd(emptiedIn.applyAsInt(number), 7));
             expected.putAll(ends);
-            SortedMap<PartitionId, Integer> atMost = new TreeMap<>();
-            ends.keySet().forEach(partition -> atMost.put(partition, 100));
+            SortedMap<PartitionId, LogQuestion> atMost = new TreeMap<>();
+            ends.keySet().forEach(partition -> atMost.put(partition, new LogQuestion(100, LogQuestion.NO_LIMIT)));
             link.query(TERM, new BrokerQuery.LogEnds(QUERIED.get(number), BROKER_EPOCH, 1, atMost));
         }
         await().atMost(ItCluster.TIMEOUT)

@@ -7,8 +7,11 @@ package io.regent.metadata;
  * @param offset the log end offset
  */
 public record LogEnd(int epoch, long offset) {
-    /** The broker is older than Kafka 2.7, or does not let the controller read the topic. */
+    /** The broker does not let the controller read the topic, or its records have a format without epochs. */
     public static final int EPOCH_NOT_REPORTED = -2;
+
+    /** The broker does not let the controller describe the topic, so nothing is known of its log. */
+    public static final LogEnd DENIED = new LogEnd(EPOCH_NOT_REPORTED, -1);
 
     /** By epoch, then by offset. By offset alone if an epoch is unknown, as after retention has deleted all records. */
     public boolean isLongerThan(LogEnd other) {

@@ -15,6 +15,7 @@ import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogComparison;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
@@ -180,11 +181,11 @@ final class DecisionBuilder {
     private List<BrokerQuery> queries() {
         List<BrokerQuery> queries = new ArrayList<>();
         logEndQueries.forEach((id, partitions) -> {
-            SortedMap<PartitionId, Integer> leaderEpochs = new TreeMap<>();
-            partitions.forEach(
-                    partition -> leaderEpochs.put(partition, state(partition).leaderEpoch()));
+            SortedMap<PartitionId, LogQuestion> questions = new TreeMap<>();
+            partitions.forEach(partition ->
+                    questions.put(partition, new LogQuestion(state(partition).leaderEpoch(), LogQuestion.NO_LIMIT)));
             queries.add(
-                    new BrokerQuery.LogEnds(id, editor.broker(id).orElseThrow().epoch(), tick(), leaderEpochs));
+                    new BrokerQuery.LogEnds(id, editor.broker(id).orElseThrow().epoch(), tick(), questions));
         });
         settingsQueries.forEach(id ->
                 editor.broker(id).ifPresent(broker -> queries.add(new BrokerQuery.Settings(id, broker.epoch()))));

@@ -54,7 +54,7 @@ record QueryResponses(ControllerSettings settings, Term term) {
         if (now.knownBrokers().has(event.brokerId(), event.brokerEpoch())) {
             SortedMap<Integer, KnownBrokers.Entry> entries =
                     new TreeMap<>(now.knownBrokers().brokers());
-            entries.put(event.brokerId(), new KnownBrokers.Entry(event.brokerEpoch(), Math.max(1, event.minIsr())));
+            entries.put(event.brokerId(), new KnownBrokers.Entry(event.brokerEpoch(), event.minIsr()));
             builder.setKnownBrokers(entries);
         }
         for (PartitionId partition : now.partitionsWithClaims()) {

@@ -230,13 +230,16 @@ class ControllerPropertyTest {
                     switch (query) {
                         case BrokerQuery.Settings(int id, long epoch) ->
                             new Event.SettingsReceived(id, epoch, 1 + random % 3);
-                        case BrokerQuery.LogEnds(int id, long epoch, long number, var leaderEpochs) ->
+                        case BrokerQuery.LogEnds(int id, long epoch, long number, var questions) ->
                             new Event.LogEndsReceived(
                                     id,
                                     epoch,
                                     number,
                                     new TreeMap<>(Maps.transformValues(
-                                            leaderEpochs, last -> new LogEnd(last, (epoch + random) % 5))));
+                                            questions,
+                                            asked -> new LogEnd(
+                                                    asked.leaderEpoch(),
+                                                    Math.min(asked.limit(), (epoch + random) % 5)))));
                     });
         }
 

@@ -8,6 +8,7 @@ import io.regent.controller.decision.StopReplica;
 import io.regent.controller.decision.Write;
 import io.regent.controller.event.ControllerResponse;
 import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import java.util.ArrayList;
@@ -83,8 +84,13 @@ final class Rendering {
             case BrokerQuery.Settings settings -> settings.brokerId() + " Settings";
             case BrokerQuery.LogEnds ends ->
                 ends.brokerId() + " LogEnds"
-                        + joined(ends.leaderEpochs().entrySet().stream()
-                                .map(each -> each.getKey() + "(epoch " + each.getValue() + ")")
+                        + joined(ends.questions().entrySet().stream()
+                                .map(each -> each.getKey() + "(epoch "
+                                        + each.getValue().leaderEpoch()
+                                        + (each.getValue().limit() == LogQuestion.NO_LIMIT
+                                                ? ""
+                                                : ", below " + each.getValue().limit())
+                                        + ")")
                                 .toList());
         };
     }

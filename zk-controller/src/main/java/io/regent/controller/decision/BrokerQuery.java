@@ -1,6 +1,7 @@
 package io.regent.controller.decision;
 
 import io.regent.controller.event.Event;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -17,12 +18,11 @@ public sealed interface BrokerQuery {
      * Where the broker's logs of these partitions end. The response is {@link Event.LogEndsReceived}, at once or in parts.
      *
      * @param number distinguishes the responses to this query from those to earlier ones
-     * @param leaderEpochs the current leader epoch of each partition; no log has a higher one
      */
-    record LogEnds(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, Integer> leaderEpochs)
+    record LogEnds(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, LogQuestion> questions)
             implements BrokerQuery {
         public LogEnds {
-            leaderEpochs = Collections.unmodifiableSortedMap(new TreeMap<>(leaderEpochs));
+            questions = Collections.unmodifiableSortedMap(new TreeMap<>(questions));
         }
     }
 

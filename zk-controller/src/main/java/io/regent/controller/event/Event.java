@@ -192,7 +192,8 @@ public sealed interface Event {
     /**
      * A broker responded to a {@link BrokerQuery.Settings}.
      *
-     * @param minIsr its {@code min.insync.replicas} without dynamic overrides; 1 if it does not report it
+     * @param minIsr its {@code min.insync.replicas} without dynamic overrides, or {@link
+     *     io.regent.metadata.KnownBrokers#UNKNOWN_MIN_ISR} if it refuses to report it
      */
     record SettingsReceived(int brokerId, long brokerEpoch, int minIsr) implements Event {
         @Override

@@ -9,6 +9,7 @@ import io.regent.controller.transport.BrokerTransport;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ final class QueryChannel {
     /** The most partitions in one request, so that it keeps neither the broker nor the event loop from other work for long. */
     static final int MAX_PARTITIONS = 2_000;
 
-    private record Queried(long number, int leaderEpoch) {}
+    private record Queried(long number, LogQuestion question) {}
 
     private final Term term;
     private final int brokerId;
@@ -73,10 +74,10 @@ final class QueryChannel {
         switch (query) {
             case BrokerQuery.Settings settings -> settingsQueries++;
             case BrokerQuery.LogEnds ends ->
-                ends.leaderEpochs().forEach((partition, leaderEpoch) -> {
+                ends.questions().forEach((partition, question) -> {
                     inFlight.remove(partition);
                     failed.remove(partition);
-                    due.put(partition, new Queried(ends.number(), leaderEpoch));
+                    due.put(partition, new Queried(ends.number(), question));
                 });
         }
         proceed();
@@ -136,14 +137,14 @@ final class QueryChannel {
     }
 
     private void readLogEnds() {
-        SortedMap<PartitionId, Integer> leaderEpochs = new TreeMap<>();
+        SortedMap<PartitionId, LogQuestion> questions = new TreeMap<>();
         while (!due.isEmpty() && inFlight.size() < MAX_PARTITIONS) {
             Map.Entry<PartitionId, Queried> next = due.pollFirstEntry();
             inFlight.put(next.getKey(), next.getValue());
-            leaderEpochs.put(next.getKey(), next.getValue().leaderEpoch());
+            questions.put(next.getKey(), next.getValue().question());
         }
         isFree = false;
-        whenRead(connection.logEnds(leaderEpochs), this::logEndsRead);
+        whenRead(connection.logEnds(questions), this::logEndsRead);
     }
 
     private void logEndsRead(SortedMap<PartitionId, LogEnd> ends) {

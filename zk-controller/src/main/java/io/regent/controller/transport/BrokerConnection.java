@@ -1,6 +1,7 @@
 package io.regent.controller.transport;
 
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -51,11 +52,10 @@ public interface BrokerConnection extends AutoCloseable {
     /**
      * Where the broker's logs end, whether or not it leads them.
      *
-     * @param leaderEpochs the current leader epoch of each partition
      * @return lacks the partitions that the broker cannot report now; fails if the connection is lost first
      */
-    default CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, Integer> leaderEpochs) {
-        return new LogEndReader(this).read(leaderEpochs);
+    default CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, LogQuestion> questions) {
+        return new LogEndReader(this).read(questions);
     }
 
     /**

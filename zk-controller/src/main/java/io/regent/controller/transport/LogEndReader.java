@@ -1,6 +1,7 @@
 package io.regent.controller.transport;
 
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,12 +45,16 @@ final class LogEndReader {
     }
 
     /** See {@link BrokerConnection#logEnds}. */
-    CompletableFuture<SortedMap<PartitionId, LogEnd>> read(SortedMap<PartitionId, Integer> leaderEpochs) {
-        return endOffsets(leaderEpochs.keySet())
+    CompletableFuture<SortedMap<PartitionId, LogEnd>> read(SortedMap<PartitionId, LogQuestion> questions) {
+        return endOffsets(questions.keySet())
                 .thenCompose(offsets -> {
-                    leaderEpochs.forEach((partition, leaderEpoch) -> {
+                    questions.forEach((partition, question) -> {
                         if (offsets.containsKey(partition)) {
-                            searches.put(partition, EpochSearch.of(offsets.get(partition), leaderEpoch));
+                            searches.put(
+                                    partition,
+                                    EpochSearch.of(
+                                            Math.min(offsets.get(partition), question.limit()),
+                                            question.leaderEpoch()));
                         }
                     });
                     return search();

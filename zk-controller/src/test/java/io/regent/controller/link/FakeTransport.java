@@ -6,6 +6,7 @@ import io.regent.controller.transport.BrokerResponse;
 import io.regent.controller.transport.BrokerTransport;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ import org.apache.kafka.common.requests.AbstractResponse;
 /** One event loop on the test's thread. Timers fire, and queries are answered, only when the test says so. */
 final class FakeTransport implements BrokerTransport, BrokerTransport.EventLoop {
 
-    record LogEndsRead(SortedMap<PartitionId, Integer> asked, CompletableFuture<SortedMap<PartitionId, LogEnd>> ends) {}
+    record LogEndsRead(
+            SortedMap<PartitionId, LogQuestion> asked, CompletableFuture<SortedMap<PartitionId, LogEnd>> ends) {}
 
     final List<Connection> connections = new ArrayList<>();
     final List<AbstractRequest> requests = new ArrayList<>();
@@ -122,8 +124,9 @@ final class FakeTransport implements BrokerTransport, BrokerTransport.EventLoop 
         }
 
         @Override
-        public CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, Integer> leaderEpochs) {
-            logEndsReads.add(new LogEndsRead(leaderEpochs, new CompletableFuture<>()));
+        public CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(
+                SortedMap<PartitionId, LogQuestion> questions) {
+            logEndsReads.add(new LogEndsRead(questions, new CompletableFuture<>()));
             return logEndsReads.getLast().ends();
         }
 

@@ -13,6 +13,7 @@ import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import java.io.IOException;
@@ -50,9 +51,9 @@ class QueryChannelTest {
     }
 
     private void queryLogEnds(long number, int partitions) {
-        SortedMap<PartitionId, Integer> epochs = new TreeMap<>();
+        SortedMap<PartitionId, LogQuestion> epochs = new TreeMap<>();
         for (int i = 0; i < partitions; i++) {
-            epochs.put(new PartitionId("a", i), 3);
+            epochs.put(new PartitionId("a", i), new LogQuestion(3, LogQuestion.NO_LIMIT));
         }
         link.query(TERM, new BrokerQuery.LogEnds(1, EPOCH, number, epochs));
         network.run();

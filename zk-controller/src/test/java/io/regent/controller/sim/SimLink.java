@@ -4,6 +4,7 @@ import io.regent.controller.transport.Body;
 import io.regent.controller.transport.BrokerConnection;
 import io.regent.controller.transport.BrokerResponse;
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -90,10 +91,10 @@ final class SimLink implements BrokerConnection {
     }
 
     @Override
-    public CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, Integer> leaderEpochs) {
+    public CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, LogQuestion> questions) {
         return call(() -> {
             SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
-            for (PartitionId partition : leaderEpochs.keySet()) {
+            for (PartitionId partition : questions.keySet()) {
                 to.broker().logEnd(partition).ifPresent(end -> ends.put(partition, end));
             }
             return () -> ends;

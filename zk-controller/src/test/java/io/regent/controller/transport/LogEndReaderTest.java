@@ -3,6 +3,7 @@ package io.regent.controller.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ class LogEndReaderTest {
     @Test
     void aBrokerBeforeKafka27ReportsAnOffsetWithoutAnEpoch() {
         try (BrokerConnection broker = new Kafka24()) {
-            assertThat(broker.logEnds(new TreeMap<>(Map.of(ORDERS_0, 3))))
+            assertThat(broker.logEnds(new TreeMap<>(Map.of(ORDERS_0, new LogQuestion(3, LogQuestion.NO_LIMIT)))))
                     .isCompletedWithValue(
                             new TreeMap<>(Map.of(ORDERS_0, new LogEnd(LogEnd.EPOCH_NOT_REPORTED, END_OFFSET))));
         }

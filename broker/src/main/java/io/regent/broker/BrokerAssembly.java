@@ -15,6 +15,7 @@ import io.regent.broker.cluster.ControlledShutdownRequester;
 import io.regent.broker.cluster.InitialState;
 import io.regent.broker.cluster.InterBrokerAccess;
 import io.regent.broker.cluster.LocalControllerNode;
+import io.regent.broker.cluster.LocalProcessEvidence;
 import io.regent.broker.cluster.LogDirFailureHandler;
 import io.regent.broker.cluster.NodeRegistration;
 import io.regent.broker.cluster.OperationsMetrics;
@@ -305,8 +306,17 @@ final class BrokerAssembly {
         OutgoingSecurity outgoing = parts.keep("outgoing security", OutgoingSecurity.of(current));
         Optional<OutgoingSecurity> controlPlane = config.controlPlaneListenerName()
                 .map(name -> parts.keep("control plane security", OutgoingSecurity.of(current, name)));
+        LocalProcessEvidence evidence = new LocalProcessEvidence(
+                config.interBrokerListenerName().value(),
+                server.boundAddress(config.interBrokerListenerName()),
+                storage.logs().lockFiles());
         return new Member(
-                cluster, registration, new NodeRegistration(config, cluster), outgoing, controlPlane, metrics);
+                cluster,
+                registration,
+                new NodeRegistration(config, cluster, evidence),
+                outgoing,
+                controlPlane,
+                metrics);
     }
 
     private LocalControllerNode createController(Member self) {

@@ -21,7 +21,7 @@ class RestartMarkTest {
     void theMarkNamesTheFormerEpochAfterAShutdownButNotAfterAKill() throws Exception {
         try (TestCluster cluster = new TestCluster(dir);
                 ZooKeeper zooKeeper = new ZooKeeper(cluster.zooKeeperConnect(), 10_000, event -> {})) {
-            // With the same port, a broker replaces the registration of its killed process at once.
+            // The same port shows that the killed process is dead, so its registration is replaced at once.
             Map<String, String> port = Map.of("listeners", "PLAINTEXT://127.0.0.1:" + TestPorts.next());
             BrokerServer first = cluster.start(1, port);
             assertThat(previousEpoch(zooKeeper)).isEqualTo(UNCLEAN);

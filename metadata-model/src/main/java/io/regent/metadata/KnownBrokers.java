@@ -10,9 +10,12 @@ import java.util.TreeMap;
  * partition states do not show that yet. Immutable.
  *
  * @param controllerEpoch the last term that kept this record; Apache Kafka's controllers keep none
+ * @param otherTerms how many terms up to that one were not counted as Regent's; negative if that is unknown
  * @param brokers by broker id
  */
-public record KnownBrokers(int controllerEpoch, SortedMap<Integer, Entry> brokers) {
+public record KnownBrokers(int controllerEpoch, int otherTerms, SortedMap<Integer, Entry> brokers) {
+
+    private static final int UNCOUNTED = -1;
 
     /** No term has kept a record. */
     public static final KnownBrokers NONE = new KnownBrokers(-1, new TreeMap<>());
@@ -25,6 +28,36 @@ public record KnownBrokers(int controllerEpoch, SortedMap<Integer, Entry> broker
 
     public KnownBrokers {
         brokers = Collections.unmodifiableSortedMap(new TreeMap<>(brokers));
+    }
+
+    /** A record that does not say how many terms were Regent's. */
+    public KnownBrokers(int controllerEpoch, SortedMap<Integer, Entry> brokers) {
+        this(controllerEpoch, UNCOUNTED, brokers);
+    }
+
+    /** Whether a term has kept this record. Otherwise nothing is known about earlier registrations. */
+    public boolean isKept() {
+        return controllerEpoch != NONE.controllerEpoch;
+    }
+
+    /**
+     * What a new term may rely on: this record if every term since it was written was Regent's, and no registrations otherwise. Another
+     * controller may have handled restarts without recording them.
+     *
+     * @param epoch the controller epoch of the new term
+     * @param regentTerms the number of terms that were counted as Regent's, with the new one
+     */
+    public KnownBrokers inheritedBy(int epoch, int regentTerms) {
+        int others = epoch - regentTerms;
+        boolean isUnbroken = controllerEpoch == epoch - 1 || (otherTerms >= 0 && otherTerms == others);
+        return isUnbroken
+                ? new KnownBrokers(controllerEpoch, others, brokers)
+                : new KnownBrokers(NONE.controllerEpoch, others, NONE.brokers);
+    }
+
+    /** The record with these entries, as the term that has inherited this one keeps it. */
+    public KnownBrokers keptBy(int epoch, SortedMap<Integer, Entry> entries) {
+        return new KnownBrokers(epoch, otherTerms, entries);
     }
 
     public Optional<Entry> entry(int brokerId) {

@@ -134,7 +134,7 @@ final class DecisionBuilder {
 
     /** Replaces the known brokers, as those of this term. */
     void setKnownBrokers(SortedMap<Integer, KnownBrokers.Entry> entries) {
-        editor.setKnownBrokers(new KnownBrokers(term.epoch(), entries));
+        editor.setKnownBrokers(editor.knownBrokers().keptBy(term.epoch(), entries));
     }
 
     /** This step handles a restart of the broker. */

@@ -110,7 +110,7 @@ public final class AdvertisedAddressCheck implements AutoCloseable {
     }
 
     /** Whether the host is evidently an address of the bound socket, so that no connection is needed. */
-    private static boolean leadsTo(String host, String boundHost) {
+    static boolean leadsTo(String host, String boundHost) {
         try {
             InetAddress address = InetAddress.getByName(host);
             boolean isWildcard =

@@ -5,6 +5,7 @@ import io.regent.broker.StartupException;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.registry.ProcessEvidence;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -42,18 +43,18 @@ public final class NodeRegistration implements AutoCloseable {
     private volatile boolean removed;
     private volatile List<Endpoint> advertised = List.of();
 
-    public NodeRegistration(BrokerConfig config, ClusterConnection cluster) {
+    public NodeRegistration(BrokerConfig config, ClusterConnection cluster, ProcessEvidence evidence) {
         this.config = config;
         this.session = cluster.session();
         this.znodes = cluster.znodes();
         this.registrar = config.hasBrokerRole()
-                ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence)
-                : new BrokerRegistrar(session, RegentNodeZnodes.CONTROLLERS, epoch -> {});
+                ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence, evidence)
+                : new BrokerRegistrar(session, RegentNodeZnodes.CONTROLLERS, epoch -> {}, evidence);
         this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
     }
 
     /**
-     * Registers the node, and keeps it registered. Blocks until it is. The ports of its endpoints must be bound already.
+     * Registers the node, and keeps it registered. Blocks until it is, which may be after the session of an earlier process has ended.
      *
      * @throws StartupException if another node has the id
      */

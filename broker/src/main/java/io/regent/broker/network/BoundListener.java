@@ -47,8 +47,8 @@ record BoundListener(Endpoint endpoint, Channel socket, ListenerThreads threads,
         return unresolved ? "the host name cannot be resolved" : cause.getMessage();
     }
 
-    int port() {
-        return ((InetSocketAddress) socket.localAddress()).getPort();
+    InetSocketAddress address() {
+        return (InetSocketAddress) socket.localAddress();
     }
 
     void releasePort() {

@@ -151,11 +151,16 @@ public final class RequestServer implements AutoCloseable {
 
     /** The port that a listener is bound to, also when it is configured with port 0. */
     public int boundPort(ListenerName listener) {
+        return boundAddress(listener).getPort();
+    }
+
+    /** The address that a listener is bound to. */
+    public InetSocketAddress boundAddress(ListenerName listener) {
         BoundListener found = bound.get(listener);
         if (found == null) {
             throw new IllegalArgumentException("listener " + listener.value() + " is not bound");
         }
-        return found.port();
+        return found.address();
     }
 
     /** Empty unless the listener is bound and has TLS. */

@@ -59,28 +59,30 @@ public final class BrokerZnode {
 
     /** As Kafka writes it: the top-level host and port are those of the first PLAINTEXT endpoint, for old clients. */
     public static byte[] encode(BrokerRegistration broker) {
+        return Json.object(json -> writeFields(json, broker));
+    }
+
+    static void writeFields(JsonGenerator json, BrokerRegistration broker) throws IOException {
         Optional<Endpoint> plaintext = broker.endpoints().stream()
                 .filter(e -> e.securityProtocol().equals(PLAINTEXT))
                 .findFirst();
-        return Json.object(json -> {
-            if (broker.version() >= 5) {
-                writeFeatures(json, broker.features());
-            }
-            if (broker.version() >= 4) {
-                writeProtocols(json, broker.endpoints());
-            }
-            if (broker.version() >= 2) {
-                writeEndpoints(json, broker.endpoints());
-            }
-            if (broker.version() >= 3 && broker.rack().isPresent()) {
-                json.writeStringField("rack", broker.rack().get());
-            }
-            json.writeNumberField("jmx_port", broker.jmxPort());
-            json.writeNumberField("port", plaintext.map(Endpoint::port).orElse(NO_PORT));
-            json.writeStringField("host", plaintext.map(Endpoint::host).orElse(null));
-            json.writeNumberField("version", broker.version());
-            json.writeStringField("timestamp", Long.toString(broker.timestampMs()));
-        });
+        if (broker.version() >= 5) {
+            writeFeatures(json, broker.features());
+        }
+        if (broker.version() >= 4) {
+            writeProtocols(json, broker.endpoints());
+        }
+        if (broker.version() >= 2) {
+            writeEndpoints(json, broker.endpoints());
+        }
+        if (broker.version() >= 3 && broker.rack().isPresent()) {
+            json.writeStringField("rack", broker.rack().get());
+        }
+        json.writeNumberField("jmx_port", broker.jmxPort());
+        json.writeNumberField("port", plaintext.map(Endpoint::port).orElse(NO_PORT));
+        json.writeStringField("host", plaintext.map(Endpoint::host).orElse(null));
+        json.writeNumberField("version", broker.version());
+        json.writeStringField("timestamp", Long.toString(broker.timestampMs()));
     }
 
     private static void writeFeatures(JsonGenerator json, Map<String, FeatureRange> features) throws IOException {

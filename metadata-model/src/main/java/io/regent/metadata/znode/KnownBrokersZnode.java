@@ -19,6 +19,9 @@ public final class KnownBrokersZnode {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             json.writeNumberField("controller_epoch", known.controllerEpoch());
+            if (known.otherTerms() >= 0) {
+                json.writeNumberField("other_terms", known.otherTerms());
+            }
             json.writeArrayFieldStart("brokers");
             for (Map.Entry<Integer, KnownBrokers.Entry> broker : known.brokers().entrySet()) {
                 json.writeStartObject();
@@ -40,17 +43,19 @@ public final class KnownBrokersZnode {
 
     private static KnownBrokers known(Fields fields) throws IOException, BadZnodeException {
         int controllerEpoch = KnownBrokers.NONE.controllerEpoch();
+        int otherTerms = KnownBrokers.NONE.otherTerms();
         SortedMap<Integer, KnownBrokers.Entry> brokers = new TreeMap<>();
         while (fields.next()) {
             switch (fields.name()) {
                 case "controller_epoch" -> controllerEpoch = fields.integer();
+                case "other_terms" -> otherTerms = fields.integer(0);
                 case "brokers" ->
                     fields.list(() -> broker(fields.object()))
                             .forEach(each -> brokers.put(each.getKey(), each.getValue()));
                 default -> fields.skip();
             }
         }
-        return new KnownBrokers(controllerEpoch, brokers);
+        return new KnownBrokers(controllerEpoch, otherTerms, brokers);
     }
 
     private static Map.Entry<Integer, KnownBrokers.Entry> broker(Fields fields) throws IOException, BadZnodeException {

@@ -1,5 +1,6 @@
 package io.regent.metadata.znode;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.primitives.Ints;
 import io.regent.metadata.RegistrationMark;
 import java.io.IOException;
@@ -34,11 +35,15 @@ public final class RegistrationMarkZnode {
         return id == null ? OptionalInt.empty() : OptionalInt.of(id);
     }
 
+    /** Writes the fields of a mark; {@link ProcessLocksField} adds the last one. */
+    static void writeFields(JsonGenerator json, RegistrationMark mark) throws IOException {
+        json.writeNumberField("version", FORMAT_VERSION);
+        json.writeNumberField("previous_epoch", mark.previousEpoch());
+    }
+
+    /** A mark without locks. */
     public static byte[] encode(RegistrationMark mark) {
-        return Json.object(json -> {
-            json.writeNumberField("version", FORMAT_VERSION);
-            json.writeNumberField("previous_epoch", mark.previousEpoch());
-        });
+        return Json.object(json -> writeFields(json, mark));
     }
 
     /** Reads a mark. Empty for format 1, which has no data. */

@@ -14,6 +14,7 @@ import io.regent.metadata.TopicId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,27 @@ class HistoryZnodesTest {
 
         assertThat(KnownBrokersZnode.encode(known)).isEqualTo(data);
         assertThat(KnownBrokersZnode.decode(data)).isEqualTo(known);
+    }
+
+    @Test
+    void knownBrokersStoreHowManyTermsWereNotRegents() throws BadZnodeException {
+        KnownBrokers known = KnownBrokers.NONE.inheritedBy(7, 4).keptBy(7, new TreeMap<>());
+        byte[] data = json("{'version':2,'controller_epoch':7,'other_terms':3,'brokers':[]}");
+
+        assertThat(KnownBrokersZnode.encode(known)).isEqualTo(data);
+        assertThat(KnownBrokersZnode.decode(data)).isEqualTo(known);
+    }
+
+    @Test
+    void locksAreOneMoreFieldOfAMark() throws BadZnodeException {
+        byte[] data = json("{'version':2,'previous_epoch':7,'locks':['a','b']}");
+
+        assertThat(ProcessLocksField.encode(new RegistrationMark(7), Set.of("b", "a")))
+                .isEqualTo(data);
+        assertThat(ProcessLocksField.decode(MARK, data)).containsOnly("a", "b");
+        assertThat(RegistrationMarkZnode.decode(MARK, data)).contains(new RegistrationMark(7));
+        assertThat(ProcessLocksField.decode(MARK, RegistrationMarkZnode.encode(new RegistrationMark(7))))
+                .isEmpty();
     }
 
     @Test

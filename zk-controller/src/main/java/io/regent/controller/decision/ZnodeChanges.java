@@ -144,7 +144,7 @@ public final class ZnodeChanges {
         SortedMap<Integer, KnownBrokers.Entry> entries = new TreeMap<>(after.brokers());
         entries.keySet().removeAll(restarted);
         restarted.forEach(id -> before.entry(id).ifPresent(entry -> entries.put(id, entry)));
-        KnownBrokers first = new KnownBrokers(after.controllerEpoch(), entries);
+        KnownBrokers first = after.keptBy(after.controllerEpoch(), entries);
         return first.equals(before) ? List.of() : of(first, delta);
     }
 

@@ -6,6 +6,7 @@ import io.regent.controller.port.PeerWatch;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.BrokerRegistrar;
+import io.regent.controller.zk.registry.GivenProcess;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -162,7 +163,10 @@ final class SimNode {
                 new WriteFence(() -> regentRegistration.orElseThrow().registerAgain());
         fence = Optional.of(writeFence).filter(any -> role.isBroker());
         BrokerRegistrar registrar = new BrokerRegistrar(
-                session, role.isBroker() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS, writeFence);
+                session,
+                role.isBroker() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS,
+                writeFence,
+                GivenProcess.on("machine " + id));
         brokerEpoch = registrar::epoch;
         kafkaRegistration = Optional.empty();
         regentRegistration = Optional.of(registrar);

@@ -76,6 +76,10 @@ public final class LogDirectory {
         return dir;
     }
 
+    public Path lockFile() {
+        return lock.file().toPath();
+    }
+
     public String path() {
         return dir.getPath();
     }

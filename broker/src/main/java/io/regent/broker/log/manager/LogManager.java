@@ -14,6 +14,7 @@ import io.regent.broker.log.directory.LogDirectory;
 import io.regent.metadata.RegistrationMark;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -142,6 +143,11 @@ public final class LogManager implements AutoCloseable {
      */
     public long previousBrokerEpoch() {
         return previousBrokerEpoch;
+    }
+
+    /** The files by which this process has locked its log directories. */
+    public List<Path> lockFiles() {
+        return directories.live().stream().map(LogDirectory::lockFile).toList();
     }
 
     /** Sets the source of the epoch that {@link #close} records. While it gives -1, the previous epoch is recorded again. */

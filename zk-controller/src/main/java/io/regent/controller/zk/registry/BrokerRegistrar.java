@@ -9,12 +9,14 @@ import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.RegistrationMark;
-import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;
-import java.nio.charset.StandardCharsets;
+import io.regent.metadata.znode.ProcessLocksField;
+import io.regent.metadata.znode.RegentNodeZnodes;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -34,8 +36,7 @@ import org.slf4j.LoggerFactory;
  * the registration is removed. Brokers also get a mark, see {@link RegistrationMarks}. Each registration has a new broker epoch,
  * the czxid of the znode (KIP-380).
  *
- * <p>A registration with the same endpoints is from an earlier process of this broker, and is replaced at once: the caller already
- * holds the listening ports, so that process is dead. A registration with other endpoints belongs to another broker, and is given one session timeout to expire. Thread-safe; the work is done on the session's thread.
+ * <p>{@link Succession} decides what follows if another process has held the id. Thread-safe; the work is done on the session's thread.
  */
 public final class BrokerRegistrar implements ZkSession.Listener {
 
@@ -62,7 +63,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private final ZkSession session;
     private final String parent;
     private final Listener listener;
-    private final long conflictTimeoutMs;
+    private final ProcessEvidence evidence;
+    private final Succession succession;
     private final CompletableFuture<Long> firstEpoch = new CompletableFuture<>();
 
     /** A single instance, since ZooKeeper's client keeps each watcher that it gets until the session ends. */
@@ -78,8 +80,10 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private boolean marks;
     /** The session that holds the registration; null if there is none. */
     private ZkHandle heldBy;
-    /** When the wait for another broker's registration to expire ends; 0 while there is no wait. */
-    private long conflictDeadlineMs;
+    /** The sessions in which this process may have created a registration that still exists. */
+    private final Set<Long> ownSessions = new HashSet<>();
+    /** Whether a check is scheduled. */
+    private boolean retryPending;
     /** Whether {@link #registerAgain} was called since the registration was last read. */
     private boolean renewalRequested;
     /** The epoch of a registration that has to be replaced, even if this session holds it. */
@@ -90,23 +94,30 @@ public final class BrokerRegistrar implements ZkSession.Listener {
 
     private int immediateRetries;
 
-    /**
-     * @param parent {@link BrokerZnode#PARENT}, or one of {@link io.regent.metadata.znode.RegentNodeZnodes}
-     */
+    /** A registrar that knows nothing about other processes, and so waits for their sessions to end. */
     public BrokerRegistrar(ZkSession session, String parent, Listener listener) {
-        this(session, parent, listener, session.settings().sessionExpiryMs());
+        this(session, parent, listener, ProcessEvidence.NONE);
     }
 
-    BrokerRegistrar(ZkSession session, String parent, Listener listener, long conflictTimeoutMs) {
+    /**
+     * @param parent {@link BrokerZnode#PARENT}, or one of {@link RegentNodeZnodes}
+     */
+    public BrokerRegistrar(ZkSession session, String parent, Listener listener, ProcessEvidence evidence) {
+        this(session, parent, listener, evidence, session.settings().sessionExpiryMs());
+    }
+
+    BrokerRegistrar(
+            ZkSession session, String parent, Listener listener, ProcessEvidence evidence, long sessionExpiryMs) {
         this.session = session;
         this.parent = parent;
         this.marks = parent.equals(BrokerZnode.PARENT);
-        this.conflictTimeoutMs = conflictTimeoutMs;
         this.listener = listener;
+        this.evidence = evidence;
+        this.succession = new Succession(parent, evidence, session.thread(), sessionExpiryMs);
     }
 
     /**
-     * Registers the broker, and keeps it registered. The ports of its endpoints must be bound already.
+     * Registers the broker, and keeps it registered.
      *
      * @param broker its mark is that of the first registration, and unclean if absent. Later marks name the epoch before them
      * @return the first broker epoch; fails with {@link IllegalStateException} if another live broker has the id
@@ -194,12 +205,14 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     public void began(ZkHandle handle) {
         heldBy = null;
         working = false;
+        succession.reconnected();
         watch(handle);
         check();
     }
 
     @Override
     public void reconnected(ZkHandle handle) {
+        succession.reconnected();
         watch(handle);
         check();
     }
@@ -263,6 +276,12 @@ public final class BrokerRegistrar implements ZkSession.Listener {
                     registration.filter(owned), marks.stream().filter(owned).toList());
         }
 
+        Succession.Others notOf(Set<Long> sessions) {
+            Predicate<Znode> foreign = znode -> !sessions.contains(znode.owner());
+            return new Succession.Others(
+                    registration.filter(foreign), marks.stream().filter(foreign).toList());
+        }
+
         /** Operations that remove the registration and the marks. */
         List<Op> removal() {
             return Stream.concat(registration.stream(), marks.stream())
@@ -293,39 +312,56 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         if (epoch >= 0) {
             listener.lost();
         }
-        if (registration.isEmpty() || ownEpoch.isPresent()) {
-            create(handle, found.removal(), ownEpoch.orElse(epoch));
-        } else if (isFromEarlierProcess(registration.get())) {
-            LOG.info("Replacing the registration that an earlier process of this node left in {}", path());
-            create(handle, found.removal(), epoch);
-        } else {
-            waitForOther(handle, registration.get());
+        if (ownEpoch.isPresent()) {
+            create(handle, found.removal(), ownEpoch.get());
+            return;
         }
+        heldBy = null;
+        Calls.then(
+                succession.decide(handle, wanted, epoch, found.notOf(ownSessions)),
+                verdict -> follow(handle, found, verdict),
+                failure -> failed(handle, failure));
+    }
+
+    private void follow(ZkHandle handle, Found found, Succession.Verdict verdict) {
+        if (stopped || isStale(handle)) {
+            return;
+        }
+        if (verdict instanceof Succession.Verdict.Free) {
+            create(handle, found.removal(), epoch);
+            return;
+        }
+        working = false;
+        if (verdict instanceof Succession.Verdict.Taken(String reason)) {
+            if (firstEpoch.completeExceptionally(new IllegalStateException(reason))) {
+                stopped = true;
+                return;
+            }
+            LOG.error("This broker is no longer registered: {}", reason);
+        }
+        if (checkAgain) {
+            check();
+        } else {
+            retry();
+        }
+    }
+
+    /** A broker's registration has Kafka's format, so its locks are in its mark. */
+    private byte[] encode(BrokerRegistration node) {
+        return parent.equals(RegentNodeZnodes.CONTROLLERS)
+                ? ProcessLocksField.encode(node, evidence.locks())
+                : BrokerZnode.encode(node);
     }
 
     private void rewrite(ZkHandle handle, Znode own) {
         BrokerRegistration written = wanted;
         Calls.then(
-                handle.multi(List.of(Op.setData(path(), BrokerZnode.encode(written), own.version()))),
+                handle.multi(List.of(Op.setData(path(), encode(written), own.version()))),
                 results -> {
                     outdated = !wanted.equals(written);
                     held(handle, own.czxid());
                 },
                 failure -> failed(handle, failure));
-    }
-
-    /** A registration that is newer than ours is from another broker with the same id and addresses. */
-    private boolean isFromEarlierProcess(Znode found) {
-        if (epoch >= 0 && found.czxid() > epoch) {
-            return false;
-        }
-        try {
-            BrokerRegistration other = BrokerZnode.decode(wanted.id(), found.data(), found.czxid());
-            return other.endpoints().equals(wanted.endpoints());
-        } catch (BadZnodeException e) {
-            LOG.warn("{}", e.getMessage());
-            return false;
-        }
     }
 
     /**
@@ -334,11 +370,12 @@ public final class BrokerRegistrar implements ZkSession.Listener {
      * @param previousEpoch the last epoch that this process is known to have held, or -1. If it held a later one unknowingly, the controller treats the broker as restarted, which is safe
      */
     private void create(ZkHandle handle, List<Op> before, long previousEpoch) {
-        byte[] data = BrokerZnode.encode(wanted);
+        ownSessions.add(handle.sessionId());
+        byte[] data = encode(wanted);
         List<Op> ops = new ArrayList<>(before);
         ops.add(ZnodeAcls.create(path(), data, CreateMode.EPHEMERAL));
         if (marks) {
-            ops.add(RegistrationMarks.mark(wanted.id(), mark(previousEpoch)));
+            ops.add(RegistrationMarks.mark(wanted.id(), mark(previousEpoch), evidence.locks()));
         }
         ops.add(Op.setData(path(), data, -1));
         Calls.then(
@@ -380,7 +417,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
         working = false;
         heldBy = handle;
-        conflictDeadlineMs = 0;
+        ownSessions.retainAll(Set.of(handle.sessionId()));
+        succession.registered();
         immediateRetries = 0;
         if (czxid != epoch) {
             epoch = czxid;
@@ -395,31 +433,6 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
     }
 
-    private void waitForOther(ZkHandle handle, Znode found) {
-        working = false;
-        long now = session.thread().nowMs();
-        if (conflictDeadlineMs == 0) {
-            conflictDeadlineMs = now + conflictTimeoutMs;
-            LOG.warn(
-                    "{} is registered by another node; waiting up to {} ms for that registration to expire",
-                    path(),
-                    conflictTimeoutMs);
-        }
-        if (now - conflictDeadlineMs < 0) {
-            retry(handle);
-            return;
-        }
-        String reason = "broker id " + wanted.id() + " is taken by another live broker: " + path() + " holds "
-                + new String(found.data() == null ? new byte[0] : found.data(), StandardCharsets.UTF_8);
-        if (!firstEpoch.completeExceptionally(new IllegalStateException(reason))) {
-            LOG.error("This broker is no longer registered: {}", reason);
-            conflictDeadlineMs = 0;
-            retry(handle);
-        } else {
-            stopped = true;
-        }
-    }
-
     private void failed(ZkHandle handle, ZkFailure failure) {
         if (isStale(handle)) {
             return;
@@ -431,7 +444,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
         if (!isRace(failure)) {
             LOG.warn("Cannot register in {}; retrying: {}", path(), failure.getMessage());
-            retry(handle);
+            retry();
             return;
         }
         LOG.debug("{} changed during the registration; retrying: {}", path(), failure.getMessage());
@@ -439,7 +452,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             immediateRetries++;
             check();
         } else {
-            retry(handle);
+            retry();
         }
     }
 
@@ -448,12 +461,14 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         return failure.is(Code.NODEEXISTS) || failure.is(Code.NONODE) || failure.is(Code.BADVERSION);
     }
 
-    private void retry(ZkHandle handle) {
-        session.thread().schedule(RETRY_MS, () -> {
-            if (!isStale(handle)) {
+    private void retry() {
+        if (!retryPending) {
+            retryPending = true;
+            session.thread().schedule(RETRY_MS, () -> {
+                retryPending = false;
                 check();
-            }
-        });
+            });
+        }
     }
 
     private boolean isStale(ZkHandle handle) {

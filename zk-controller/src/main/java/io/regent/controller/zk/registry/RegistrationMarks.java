@@ -6,10 +6,12 @@ import io.regent.controller.zk.client.Znode;
 import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.ProcessLocksField;
 import io.regent.metadata.znode.RegistrationMarkZnode;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
@@ -37,10 +39,10 @@ public final class RegistrationMarks {
     private RegistrationMarks() {}
 
     /** The operation that creates a mark, for the transaction that registers the broker. */
-    static Op mark(int brokerId, RegistrationMark mark) {
+    static Op mark(int brokerId, RegistrationMark mark, Set<String> locks) {
         return ZnodeAcls.create(
                 RegistrationMarkZnode.sequencePath(brokerId),
-                RegistrationMarkZnode.encode(mark),
+                ProcessLocksField.encode(mark, locks),
                 CreateMode.EPHEMERAL_SEQUENTIAL);
     }
 

@@ -11,6 +11,7 @@ import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.TermCountZnode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,8 @@ import org.apache.zookeeper.OpResult;
 
 /**
  * Runs for controller as Apache Kafka 3.9 does: one multi creates {@code /controller} and raises {@code /controller_epoch} from the
- * version that was read.
+ * version that was read. The same multi counts the term as Regent's in {@link TermCountZnode}, unless that is missing or may not be
+ * written.
  *
  * <p>If the reply is lost, the owner of {@code /controller} shows who won. A {@code /controller} is stale if this session owns it
  * while it runs for controller, or if an earlier process of this broker created it. Then it is replaced in the same multi
@@ -98,7 +100,7 @@ final class ControllerElection {
             running = true;
             replaceable = OptionalInt.of(dead);
             tries = 0;
-            claimIfFree(handle, Optional.of(controller), Optional.of(epoch));
+            claimIfFree(handle, Optional.of(controller), Optional.of(epoch), true);
             // If a later attempt finds a controller, it is another one, or the same broker restarted.
             replaceable = OptionalInt.empty();
         });
@@ -125,12 +127,13 @@ final class ControllerElection {
             return;
         }
         Calls.then(
-                handle.readAll(List.of(ControllerZnode.PATH, ControllerEpochZnode.PATH)),
-                read -> claimIfFree(handle, read.get(0), read.get(1)),
+                handle.readAll(List.of(ControllerZnode.PATH, ControllerEpochZnode.PATH, TermCountZnode.PATH)),
+                read -> claimIfFree(
+                        handle, read.get(0), read.get(1), read.get(2).isPresent()),
                 failure -> resumeLater(handle, failure, () -> attempt(handle)));
     }
 
-    private void claimIfFree(ZkHandle handle, Optional<Znode> controller, Optional<Znode> epochZnode) {
+    private void claimIfFree(ZkHandle handle, Optional<Znode> controller, Optional<Znode> epochZnode, boolean counts) {
         if (epochZnode.isEmpty()) {
             Calls.then(
                     handle.create(
@@ -150,10 +153,10 @@ final class ControllerElection {
         }
         int epochVersion = epochZnode.get().version();
         if (controller.isEmpty()) {
-            claim(handle, epoch, epochVersion, List.of());
+            claim(handle, epoch, epochVersion, List.of(), counts);
         } else if (isStale(handle, controller.get()) || isReplaceable(controller.get())) {
             Op removal = Op.delete(ControllerZnode.PATH, controller.get().version());
-            claim(handle, epoch, epochVersion, List.of(removal));
+            claim(handle, epoch, epochVersion, List.of(removal), counts);
         } else {
             running = false;
             outcome.lost(owner(controller.get()));
@@ -203,18 +206,24 @@ final class ControllerElection {
         return highestEpoch < Integer.MAX_VALUE ? highestEpoch + 1 : epoch + 1;
     }
 
-    private void claim(ZkHandle handle, int epoch, int epochVersion, List<Op> removal) {
+    /** @param counts whether to try to count the term */
+    private void claim(ZkHandle handle, int epoch, int epochVersion, List<Op> removal, boolean counts) {
         int nextEpoch = epochAfter(epoch);
         List<Op> claim = new ArrayList<>(removal);
         claim.add(ZnodeAcls.create(
                 ControllerZnode.PATH,
                 ControllerZnode.encode(brokerId, session.thread().timeOfDayMs()),
                 CreateMode.EPHEMERAL));
+        if (counts) {
+            claim.add(Op.setData(TermCountZnode.PATH, new byte[0], -1));
+        }
         claim.add(Op.setData(ControllerEpochZnode.PATH, ControllerEpochZnode.encode(nextEpoch), epochVersion));
         Calls.then(
                 handle.multi(claim), results -> won(new Term(brokerId, nextEpoch, versionAfter(results))), failure -> {
                     if (failure.outcomeUnknown()) {
                         resumeLater(handle, failure, () -> readBack(handle, nextEpoch));
+                    } else if (counts && failure.path().equals(TermCountZnode.PATH)) {
+                        claim(handle, epoch, epochVersion, removal, false);
                     } else {
                         refused(handle, failure);
                     }

@@ -1,11 +1,13 @@
 package io.regent.controller.zk.store;
 
 import com.google.common.collect.Lists;
+import io.regent.controller.Term;
 import io.regent.controller.event.StoredHistory;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.Znode;
+import io.regent.controller.zk.registry.TermSeries;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionGroup;
@@ -16,12 +18,14 @@ import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.PlanProgressZnode;
+import io.regent.metadata.znode.TermCountZnode;
 import io.regent.metadata.znode.ThrottlesZnode;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
@@ -37,7 +41,8 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryLoader.class);
 
-    private static final List<String> ROOTS = List.of(KnownBrokersZnode.PATH, LeaderClaimsZnode.PARENT);
+    private static final List<String> ROOTS =
+            List.of(KnownBrokersZnode.PATH, TermCountZnode.PATH, LeaderClaimsZnode.PARENT);
 
     private static final List<String> OPERATIONS =
             List.of(PlanProgressZnode.PATH, FormerOrdersZnode.PATH, ThrottlesZnode.PATH);
@@ -45,44 +50,68 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
     /** A znode of claims has up to about 50 kB, and the reply must stay below the client's limit. */
     private static final int BATCH = 100;
 
-    /** The history without the zxids of states. Creates the znodes that the term writes to, if they are missing. */
-    CompletableFuture<StoredHistory> load() {
-        return load(this::createRoots);
+    /** Creates the znodes that the term writes to, if they are missing. */
+    CompletableFuture<StoredHistory> load(Term term) {
+        return load(
+                this::createRoots,
+                (stored, count) -> CompletableFuture.completedFuture(inherited(stored, term, count)));
     }
 
-    /** As {@link #load}, but assumes that missing znodes could be created. */
+    /** As {@link #load} for a term that would begin now, but assumes that missing znodes could be created. */
     CompletableFuture<StoredHistory> read() {
-        return load(() -> CompletableFuture.completedFuture(true));
+        return load(
+                () -> CompletableFuture.completedFuture(true),
+                (stored, count) -> TermSeries.read(handle).thenApply(TermSeries::inherited));
     }
 
-    private CompletableFuture<StoredHistory> load(Supplier<CompletableFuture<Boolean>> ifRootsAreMissing) {
+    /** @param inherited gets the stored record and the count of Regent's terms */
+    private CompletableFuture<StoredHistory> load(
+            Supplier<CompletableFuture<Boolean>> ifRootsAreMissing,
+            BiFunction<KnownBrokers, Integer, CompletableFuture<KnownBrokers>> inherited) {
         CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(
                 Stream.concat(ROOTS.stream(), OPERATIONS.stream()).toList());
         CompletableFuture<SortedMap<PartitionGroup, LeaderClaimsZnode.Content>> claims =
                 handle.children(LeaderClaimsZnode.PARENT).thenCompose(this::claims);
-        return roots.thenCompose(read -> (read.subList(0, ROOTS.size()).stream().allMatch(Optional::isPresent)
-                        ? CompletableFuture.completedFuture(true)
-                        : ifRootsAreMissing.get())
-                .thenCombine(
-                        claims,
-                        (isWritable, found) -> new StoredHistory(
-                                knownBrokers(read.getFirst()),
-                                found,
-                                StateZxids.NONE,
-                                operations(read.subList(ROOTS.size(), read.size())),
-                                isWritable)));
+        return roots.thenCompose(read -> {
+            CompletableFuture<Boolean> isWritable =
+                    read.subList(0, ROOTS.size()).stream().allMatch(Optional::isPresent)
+                            ? CompletableFuture.completedFuture(true)
+                            : ifRootsAreMissing.get();
+            CompletableFuture<KnownBrokers> known = inherited.apply(
+                    knownBrokers(read.get(0)), read.get(1).map(Znode::version).orElse(0));
+            return CompletableFuture.allOf(isWritable, known, claims)
+                    .thenApply(done -> new StoredHistory(
+                            known.join(),
+                            claims.join(),
+                            StateZxids.NONE,
+                            operations(read.subList(ROOTS.size(), read.size())),
+                            isWritable.join()));
+        });
+    }
+
+    private static KnownBrokers inherited(KnownBrokers stored, Term term, int regentTerms) {
+        KnownBrokers inherited = stored.inheritedBy(term.epoch(), regentTerms);
+        if (stored.isKept() && !inherited.isKept()) {
+            LOG.info(
+                    "[{}] {} is from controller epoch {}, and not all terms since are known to be Regent's. The controller"
+                            + " assumes that the restarts of brokers were handled, as Apache Kafka's does.",
+                    term,
+                    KnownBrokersZnode.PATH,
+                    stored.controllerEpoch());
+        }
+        return inherited;
     }
 
     private CompletableFuture<Boolean> createRoots() {
         CompletableFuture<Boolean> all = create("/regent").thenApply(parent -> true);
         for (String path : ROOTS) {
-            all = all.thenCombine(create(path), Boolean::logicalAnd);
+            // A term can keep its history without being counted.
+            all = all.thenCombine(
+                    create(path), (others, exists) -> others && (exists || path.equals(TermCountZnode.PATH)));
         }
         return all.thenApply(exist -> {
             if (!exist) {
-                LOG.warn(
-                        "Cannot create {}. The next controller will not know which replicas are eligible to lead.",
-                        ROOTS);
+                LOG.warn("Cannot create {}. The next controller will not know which brokers have restarted.", ROOTS);
             }
             return exist;
         });

@@ -426,6 +426,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             badZnodes.resolved(ControllerEpochZnode.PATH);
             session.handle().ifPresent(handle -> {
                 committer = new Committer(handle, term, session.settings().maxInFlight(), ZkStore.this::written);
+                history = Optional.empty();
                 report(new StoreEvent.Elected(term));
                 loadHistory(handle, term);
                 topicCache.takeOver();
@@ -477,7 +478,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     private void loadHistory(ZkHandle handle, Term term) {
         Calls.then(
-                new HistoryLoader(handle, session.settings().maxInFlight()).load(),
+                new HistoryLoader(handle, session.settings().maxInFlight()).load(term),
                 read -> {
                     if (isActive(term)) {
                         history = Optional.of(read);

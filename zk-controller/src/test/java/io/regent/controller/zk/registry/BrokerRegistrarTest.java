@@ -60,7 +60,7 @@ class BrokerRegistrarTest {
     }
 
     private BrokerRegistrar impatient(ZooKeeperSession session) {
-        return new BrokerRegistrar(session, BrokerZnode.PARENT, epochs::add, 500);
+        return new BrokerRegistrar(session, BrokerZnode.PARENT, epochs::add, ProcessEvidence.NONE, 500);
     }
 
     private long register(ZooKeeperSession session) throws Exception {
@@ -114,17 +114,6 @@ class BrokerRegistrarTest {
     }
 
     @Test
-    void theRegistrationOfAnEarlierProcessIsReplacedAtOnce() throws Exception {
-        zk.createEphemeral(PATH, json(19091));
-        long earlier = zk.stat(PATH).getCzxid();
-        BrokerRegistrar patient =
-                new BrokerRegistrar(zk.session("b1"), BrokerZnode.PARENT, epochs::add, TimeUnit.DAYS.toMillis(1));
-        long epoch = patient.register(broker(19091)).get(20, TimeUnit.SECONDS);
-        assertThat(epoch).isGreaterThan(earlier);
-        assertThat(zk.stat(PATH).getCzxid()).isEqualTo(epoch);
-    }
-
-    @Test
     void anotherBrokersRegistrationStaysAndIsNamedInTheError() throws Exception {
         zk.createEphemeral(PATH, json(29091));
         CompletableFuture<Long> registered = impatient(zk.session("b1")).register(broker(19091));
@@ -142,16 +131,6 @@ class BrokerRegistrarTest {
         zk.delete(PATH);
         registered.get(10, TimeUnit.SECONDS);
         assertThat(zk.read(PATH)).isEqualTo(json(19091));
-    }
-
-    @Test
-    void twoBrokersWithTheSameIdAndAddressDoNotKeepReplacingEachOther() throws Exception {
-        ZooKeeperSession first = zk.session("b1");
-        register(first);
-        long second = register(zk.session("b1-again"));
-        await().during(500, TimeUnit.MILLISECONDS)
-                .atMost(5, TimeUnit.SECONDS)
-                .until(() -> zk.stat(PATH).getCzxid() == second);
     }
 
     @Test

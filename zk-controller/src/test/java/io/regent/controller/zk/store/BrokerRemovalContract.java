@@ -11,6 +11,7 @@ import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.Znode;
 import io.regent.controller.zk.registry.BrokerRegistrar;
+import io.regent.controller.zk.registry.GivenProcess;
 import io.regent.controller.zk.registry.RegistrationMarks;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
@@ -57,7 +58,7 @@ abstract class BrokerRemovalContract {
     }
 
     private long register(ZkSession session) {
-        registrar = new BrokerRegistrar(session, BrokerZnode.PARENT, epochs::add);
+        registrar = new BrokerRegistrar(session, BrokerZnode.PARENT, epochs::add, GivenProcess.on("one"));
         return zk.get(registrar.register(GivenBrokers.broker(BROKER, -1, GivenBrokers.plaintext(19091))));
     }
 

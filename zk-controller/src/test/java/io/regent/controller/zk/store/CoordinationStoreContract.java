@@ -20,12 +20,14 @@ import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.metadata.znode.TermCountZnode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.apache.zookeeper.CreateMode;
@@ -407,6 +409,83 @@ abstract class CoordinationStoreContract {
                 observed -> observed.deregistered().isEmpty());
     }
 
+    /** Begins a term that records broker 5. */
+    private Term recordBroker(Node node) {
+        StoreEvent.Loaded loaded = node.load();
+        KnownBrokers known = loaded.history()
+                .knownBrokers()
+                .keptBy(loaded.term().epoch(), new TreeMap<>(Map.of(5, new KnownBrokers.Entry(50, 2))));
+        node.commit(
+                loaded.term(),
+                0,
+                new Write.Set(KnownBrokersZnode.PATH, KnownBrokersZnode.encode(known), Write.ANY_VERSION));
+        node.await(StoreEvent.Committed.class, done -> done.ticket() == 0);
+        return loaded.term();
+    }
+
+    private void kafkaHasATermAfter(Term last) {
+        delete("/controller");
+        zk.get(tool.set("/controller_epoch", bytes(Integer.toString(last.epoch() + 1)), -1));
+    }
+
+    @Test
+    void knownBrokersOutliveRegentsTermsThatWroteNothing() {
+        Node first = new Node(1);
+        recordBroker(first);
+        first.win();
+        Term last = first.win();
+        Node standby = new Node(3);
+        standby.await(StoreEvent.ControllerObserved.class, StoreEvent.ControllerObserved::exists);
+        standby.await(StoreEvent.EpochObserved.class, seen -> seen.epoch() == last.epoch());
+
+        standby.store.replaceDeadController(1);
+
+        StoredHistory history =
+                standby.await(StoreEvent.Loaded.class, loaded -> true).history();
+        assertThat(history.knownBrokers().has(5, 50)).isTrue();
+    }
+
+    @Test
+    void knownBrokersAreForgottenAfterATermOfKafkasUntilTheyAreWrittenAgain() {
+        Node node = new Node(1);
+        kafkaHasATermAfter(recordBroker(node));
+
+        for (int term = 0; term < 2; term++) {
+            KnownBrokers known = node.load().history().knownBrokers();
+            assertThat(known.isKept()).isFalse();
+            assertThat(known.brokers()).isEmpty();
+        }
+
+        recordBroker(node);
+        node.win();
+        assertThat(node.load().history().knownBrokers().has(5, 50)).isTrue();
+    }
+
+    @Test
+    void knownBrokersWithoutACountHoldOnlyInTheNextTerm() {
+        make("/controller_epoch", "7");
+        make("/regent", "");
+        make(KnownBrokersZnode.PATH, "{\"controller_epoch\":7,\"brokers\":[{\"id\":5,\"epoch\":50}]}");
+        Node node = new Node(1);
+
+        assertThat(node.load().history().knownBrokers().has(5, 50)).isTrue();
+        assertThat(node.load().history().knownBrokers().isKept()).isFalse();
+    }
+
+    @Test
+    void aDeadControllerIsReplacedThoughTheCountOfTermsIsMissing() {
+        Term old = new Node(1).win();
+        Node standby = new Node(3);
+        standby.await(StoreEvent.ControllerObserved.class, StoreEvent.ControllerObserved::exists);
+        standby.await(StoreEvent.EpochObserved.class, seen -> seen.epoch() == old.epoch());
+        delete(TermCountZnode.PATH);
+
+        standby.store.replaceDeadController(1);
+
+        assertThat(standby.await(StoreEvent.Loaded.class, loaded -> true).term().epoch())
+                .isEqualTo(old.epoch() + 1);
+    }
+
     @Test
     void aTermBeginsThoughItsHistoryIsGarbage() {
         PartitionGroup group = new PartitionGroup("orders", 0);
@@ -419,7 +498,7 @@ abstract class CoordinationStoreContract {
         StoredHistory history = new Node(1).load().history();
 
         assertThat(history.isWritable()).isTrue();
-        assertThat(history.knownBrokers()).isEqualTo(KnownBrokers.NONE);
+        assertThat(history.knownBrokers().isKept()).isFalse();
         assertThat(history.claims()).isEqualTo(Map.of(group, LeaderClaimsZnode.Content.EMPTY));
     }
 

@@ -8,10 +8,12 @@ import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.TermCountZnode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -206,6 +208,17 @@ class ZkStoreElectionTest {
                 .isEqualTo(OptionalInt.of(1));
 
         assertThat(win(node(1, true)).epoch()).isEqualTo(5);
+    }
+
+    @Test
+    void aNodeThatMayNotCountItsTermIsElected() throws Exception {
+        Node node = node(1);
+        win(node);
+        node.probe().forget();
+        zk.admin.setACL(TermCountZnode.PATH, ZooDefs.Ids.READ_ACL_UNSAFE, -1);
+
+        assertThat(win(node).epoch()).isEqualTo(2);
+        assertThat(zk.stat(TermCountZnode.PATH).getVersion()).isZero();
     }
 
     @Test

@@ -1,0 +1,78 @@
+package io.regent.controller.zk.registry;
+
+import io.regent.controller.zk.client.Calls;
+import io.regent.controller.zk.client.ZkHandle;
+import io.regent.controller.zk.client.Znode;
+import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.ControllerListingZnode;
+import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.metadata.znode.RegistrationMarkZnode;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a restarted broker can tell about the controller that follows if the active one is dead too.
+ *
+ * @param noticesRestart whether it is sure to be Regent's and to remember which registrations were handled. Any other controller sees
+ *     only the new registration, and lets the broker keep its roles although its logs may have lost records
+ * @param hasOtherBrokers whether any other broker is registered
+ */
+record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
+
+    /** Session's thread only. */
+    static CompletableFuture<NextController> read(ZkHandle handle, int brokerId) {
+        CompletableFuture<TermSeries> series = TermSeries.read(handle);
+        return otherBrokers(handle, brokerId)
+                .thenCompose(others -> areMarked(handle, others)
+                        .thenCombine(
+                                series,
+                                (allRegent, terms) -> new NextController(
+                                        allRegent
+                                                && (terms.isFirst()
+                                                        || terms.inherited().isKept()),
+                                        !others.isEmpty())));
+    }
+
+    private static CompletableFuture<List<Znode>> otherBrokers(ZkHandle handle, int brokerId) {
+        return handle.children(BrokerZnode.PARENT)
+                .thenCompose(names -> Calls.readAll(
+                        handle,
+                        RegentNodeZnodes.ids(names).stream()
+                                .filter(id -> id != brokerId)
+                                .map(BrokerZnode::path)
+                                .toList(),
+                        1))
+                .thenApply(read -> read.stream()
+                        .flatMap(Optional::stream)
+                        .filter(znode -> !ControllerListingZnode.matches(znode.data()))
+                        .toList());
+    }
+
+    /** The marks are read after the registrations. A mark that is newer or gone by then is from a Regent broker that has just restarted. */
+    private static CompletableFuture<Boolean> areMarked(ZkHandle handle, List<Znode> registrations) {
+        return handle.children(RegistrationMarkZnode.PARENT).thenCompose(names -> {
+            List<String> paths = names.stream()
+                    .map(name -> RegistrationMarkZnode.PARENT + "/" + name)
+                    .toList();
+            return Calls.readAll(handle, paths, 1)
+                    .thenApply(marks ->
+                            registrations.stream().allMatch(registration -> isMarked(registration, names, marks)));
+        });
+    }
+
+    private static boolean isMarked(Znode registration, List<String> names, List<Optional<Znode>> marks) {
+        for (int i = 0; i < names.size(); i++) {
+            OptionalInt id = RegistrationMarkZnode.brokerId(names.get(i));
+            if (id.isPresent()
+                    && BrokerZnode.path(id.getAsInt()).equals(registration.path())
+                    && marks.get(i)
+                            .map(mark -> mark.czxid() >= registration.czxid())
+                            .orElse(true)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,261 @@
+package io.regent.controller.zk.registry;
+
+import io.regent.controller.zk.client.SessionThread;
+import io.regent.controller.zk.client.ZkHandle;
+import io.regent.controller.zk.client.Znode;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.ProcessLocksField;
+import io.regent.metadata.znode.RegentNodeZnodes;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when this process may register under an id that another process has held. Session's thread only.
+ *
+ * <p>While the other process has a session:
+ *
+ * <ul>
+ *   <li>If it stored a lock that this process holds, it is dead. Its registration is replaced at once if the {@link NextController}
+ *       notices the restart. Otherwise this process waits for the end of that session, however long it takes.
+ *   <li>If another process listens at its address, it is running or paused, and the id is taken.
+ *   <li>Otherwise it may be either, as after a reboot. Its session gets the time in which that of a dead process ends, and then the id
+ *       is taken.
+ * </ul>
+ *
+ * <p>If a controller has removed the registration of a process that is not shown to be alive, this one registers at once.
+ *
+ * <p>A broker that has waited for a session would register within milliseconds of its end. If the controller died with the broker, the
+ * next one would then never see the broker absent. So the broker also waits until it has lost its {@link StoredRoles}, for at most the
+ * time in which the session of a dead controller ends.
+ */
+final class Succession {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+
+    sealed interface Verdict {
+        /** This process may register, and remove what it has found. */
+        record Free() implements Verdict {}
+
+        /** This process has to ask again later. */
+        record Wait() implements Verdict {}
+
+        /** Another live node has the id. */
+        record Taken(String reason) implements Verdict {}
+    }
+
+    /**
+     * What other processes have under the id.
+     *
+     * @param marks see {@link RegistrationMarks}
+     */
+    record Others(Optional<Znode> registration, List<Znode> marks) {
+
+        /** The registration, or else the mark of the last one. */
+        Optional<Znode> latest() {
+            return registration.or(() -> marks.stream().max(Comparator.comparingLong(Znode::czxid)));
+        }
+
+        /** The znode in which the process that created this one has stored its locks. */
+        Znode withLocks(Znode created) {
+            return marks.stream()
+                    .filter(mark -> mark.czxid() == created.czxid())
+                    .findFirst()
+                    .orElse(created);
+        }
+    }
+
+    private enum Awaited {
+        NOTHING,
+        SESSION_OF_DEAD_PROCESS,
+        SESSION_OF_UNKNOWN_PROCESS,
+        CONTROLLER
+    }
+
+    private static final Verdict FREE = new Verdict.Free();
+    private static final Verdict WAIT = new Verdict.Wait();
+
+    private final String parent;
+    private final ProcessEvidence evidence;
+    private final SessionThread thread;
+    private final long sessionExpiryMs;
+
+    private Awaited awaited = Awaited.NOTHING;
+    private long awaitedSinceMs;
+
+    /** The partitions in which the broker had a role when they were last read; empty before the first read. */
+    private Optional<List<PartitionId>> roles = Optional.empty();
+
+    /** @param sessionExpiryMs the time in which the session of a dead process ends */
+    Succession(String parent, ProcessEvidence evidence, SessionThread thread, long sessionExpiryMs) {
+        this.parent = parent;
+        this.evidence = evidence;
+        this.thread = thread;
+        this.sessionExpiryMs = sessionExpiryMs;
+    }
+
+    /** @param ownEpoch the last epoch of this process; -1 if it has never been registered */
+    CompletableFuture<Verdict> decide(ZkHandle handle, BrokerRegistration self, long ownEpoch, Others others) {
+        boolean isStarting = ownEpoch < 0;
+        Optional<Znode> latest = others.latest();
+        if (latest.isEmpty()) {
+            return isStarting && isBroker() && awaited != Awaited.NOTHING
+                    ? afterSession(handle, self.id())
+                    : CompletableFuture.completedFuture(FREE);
+        }
+        Znode other = latest.get();
+        if ((isStarting || other.czxid() < ownEpoch) && isDead(others.withLocks(other))) {
+            return isBroker() && others.registration().isPresent()
+                    ? NextController.read(handle, self.id()).thenApply(next -> afterDeath(next, other))
+                    : CompletableFuture.completedFuture(replace(other));
+        }
+        if (!isStarting) {
+            return CompletableFuture.completedFuture(awaitUnknown(self.id(), other));
+        }
+        // A registration that is removed while this process waits may be that of a live broker, which creates it again.
+        boolean wasRemoved = others.registration().isEmpty() && awaited == Awaited.NOTHING;
+        return evidence.anotherProcessListensAt(endpoints(self, others))
+                .thenApplyAsync(
+                        isAlive -> {
+                            if (isAlive) {
+                                return taken(self.id(), other, "another process accepts connections at its address");
+                            }
+                            return wasRemoved ? FREE : awaitUnknown(self.id(), other);
+                        },
+                        thread);
+    }
+
+    /** This process holds the registration. */
+    void registered() {
+        awaited = Awaited.NOTHING;
+        roles = Optional.empty();
+    }
+
+    /** ZooKeeper starts the timeouts of all sessions again when it elects a leader, which a new connection may be a sign of. */
+    void reconnected() {
+        awaitedSinceMs = thread.nowMs();
+    }
+
+    private boolean isBroker() {
+        return parent.equals(BrokerZnode.PARENT);
+    }
+
+    /** A node registers as preferred only after it has got the id, so it needs no further evidence there. */
+    private boolean isDead(Znode withLocks) {
+        try {
+            return parent.equals(RegentNodeZnodes.PREFERRED)
+                    || !Collections.disjoint(
+                            evidence.locks(), ProcessLocksField.decode(withLocks.path(), withLocks.data()));
+        } catch (BadZnodeException e) {
+            return false;
+        }
+    }
+
+    /** The endpoints of the other process. If ZooKeeper does not have them, they are assumed to be those of this one. */
+    private static List<Endpoint> endpoints(BrokerRegistration self, Others others) {
+        try {
+            return others.registration().isEmpty()
+                    ? self.endpoints()
+                    : BrokerZnode.decode(self.id(), others.registration().get().data(), -1)
+                            .endpoints();
+        } catch (BadZnodeException e) {
+            return self.endpoints();
+        }
+    }
+
+    private static Verdict replace(Znode left) {
+        LOG.info("Replacing {}, which an earlier process of this node has left", left.path());
+        return FREE;
+    }
+
+    private Verdict afterDeath(NextController next, Znode registration) {
+        if (next.noticesRestart()) {
+            return replace(registration);
+        }
+        if (begin(Awaited.SESSION_OF_DEAD_PROCESS)) {
+            LOG.warn(
+                    "An earlier process of this broker has left {}. The broker waits until the ZooKeeper session of that"
+                            + " process has ended, usually for at most {} ms. The next controller may be Apache Kafka's or follow"
+                            + " one, and would otherwise not notice the restart.",
+                    registration.path(),
+                    sessionExpiryMs);
+        }
+        return WAIT;
+    }
+
+    private Verdict awaitUnknown(int id, Znode other) {
+        if (begin(Awaited.SESSION_OF_UNKNOWN_PROCESS)) {
+            LOG.warn(
+                    "{} belongs to another process, which may be alive. This node waits up to {} ms for the ZooKeeper"
+                            + " session of that process to end.",
+                    other.path(),
+                    sessionExpiryMs);
+        }
+        if (!isOverdue()) {
+            return WAIT;
+        }
+        awaitedSinceMs = thread.nowMs();
+        return taken(id, other, "its ZooKeeper session has not ended within " + sessionExpiryMs + " ms");
+    }
+
+    private static Verdict taken(int id, Znode other, String sign) {
+        String data = other.data() == null ? "" : new String(other.data(), StandardCharsets.UTF_8);
+        return new Verdict.Taken("broker id " + id + " is taken by another live broker: " + sign
+                + ". Give each node its own broker.id and advertised.listeners. " + other.path() + " holds " + data);
+    }
+
+    private CompletableFuture<Verdict> afterSession(ZkHandle handle, int brokerId) {
+        return NextController.read(handle, brokerId).thenCompose(next -> {
+            if (next.noticesRestart() || !next.hasOtherBrokers()) {
+                return CompletableFuture.completedFuture(FREE);
+            }
+            StoredRoles stored = new StoredRoles(handle, brokerId);
+            return roles.map(stored::among).orElseGet(stored::all).thenApply(this::awaitController);
+        });
+    }
+
+    private Verdict awaitController(List<PartitionId> remaining) {
+        roles = Optional.of(remaining);
+        if (remaining.isEmpty()) {
+            return FREE;
+        }
+        if (begin(Awaited.CONTROLLER)) {
+            LOG.info(
+                    "The ZooKeeper session of the earlier process has ended. This broker waits up to {} ms until a"
+                            + " controller has noticed that, and has taken away its roles in {} partitions.",
+                    sessionExpiryMs,
+                    remaining.size());
+        }
+        if (!isOverdue()) {
+            return WAIT;
+        }
+        LOG.warn(
+                "No controller has taken away this broker's roles in {} partitions, such as {}. The broker registers anyway.",
+                remaining.size(),
+                remaining.getFirst());
+        return FREE;
+    }
+
+    /** Returns whether this wait is new. */
+    private boolean begin(Awaited next) {
+        if (awaited == next) {
+            return false;
+        }
+        awaited = next;
+        awaitedSinceMs = thread.nowMs();
+        return true;
+    }
+
+    private boolean isOverdue() {
+        return thread.nowMs() - awaitedSinceMs >= sessionExpiryMs;
+    }
+}

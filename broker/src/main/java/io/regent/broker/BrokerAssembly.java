@@ -468,7 +468,7 @@ final class BrokerAssembly {
                         metadata,
                         isrChanges,
                         registrar::epoch,
-                        registrar::trusts,
+                        registrar::allowsWrites,
                         storage.scheduler(),
                         sensors,
                         storage.traffic(),

@@ -3,6 +3,7 @@ package io.regent.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The write fence of a whole broker, with its registration and its controller. */
 class FencedBrokerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final String TOPIC = "orders";
+    private static final String REPLICATED = "replicated";
+    private static final String UNREPLICATED = "unreplicated";
 
     @TempDir
     private Path dir;
@@ -51,41 +53,51 @@ class FencedBrokerTest {
         cluster.close();
     }
 
+    /** No real controller runs during the reports, so only the fence can make the leader refuse. */
     @Test
-    void aReportedBrokerRefusesWritesUntilTheReportsAreWithdrawn() throws Exception {
-        startLeader(1);
+    void aReportedBrokerRefusesWritesThatAnotherReplicaCanTakeOverUntilItsRolesAreConfirmed() throws Exception {
+        startCluster().shutdown();
+        await().atMost(PATIENCE).until(() -> zooKeeper.exists(ControllerZnode.PATH, false) == null);
+        create(zooKeeper, ControllerZnode.PATH, ControllerZnode.encode(2, 0));
         long epoch = epochOf(1);
 
         try (ZooKeeper witnesses = new ZooKeeper(cluster.zooKeeperConnect(), 10_000, event -> {})) {
             for (int witness : List.of(8, 9)) {
-                String report = SilenceZnodes.path(new SilenceZnodes.Report(witness, Map.of(1, false)));
-                for (String path : List.of(SilenceZnodes.witnessPath(witness), report)) {
-                    witnesses.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-                }
+                create(witnesses, SilenceZnodes.witnessPath(witness), new byte[0]);
+                create(witnesses, SilenceZnodes.path(new SilenceZnodes.Report(witness, Map.of(1, false))), new byte[0]);
             }
-            await().atMost(PATIENCE).until(() -> write() == Errors.NOT_LEADER_OR_FOLLOWER);
+            await().atMost(PATIENCE).until(() -> write(REPLICATED) == Errors.NOT_LEADER_OR_FOLLOWER);
+            assertThat(write(UNREPLICATED)).isEqualTo(Errors.NONE);
         }
 
-        await().atMost(PATIENCE).until(() -> write() == Errors.NONE);
-        assertThat(epochOf(1)).isGreaterThan(epoch);
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> epochOf(1) > epoch);
+        assertThat(write(REPLICATED)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        zooKeeper.delete(ControllerZnode.PATH, -1);
+        cluster.start(4, Map.of("regent.node.roles", "controller"));
+        await().atMost(PATIENCE).until(() -> write(REPLICATED) == Errors.NONE);
     }
 
     @Test
     void aBrokerWhoseRegistrationWasRemovedAcceptsWritesAgain() throws Exception {
-        BrokerServer controller = cluster.start(1);
-        await().atMost(PATIENCE).until(() -> controller.controllerId().isPresent());
-        startLeader(2);
+        startCluster();
 
-        zooKeeper.delete("/brokers/ids/2", -1);
+        zooKeeper.delete("/brokers/ids/1", -1);
 
-        await().atMost(PATIENCE).until(() -> zooKeeper.exists("/brokers/ids/2", false) != null);
-        await().atMost(PATIENCE).until(() -> write() == Errors.NONE);
+        await().atMost(PATIENCE).until(() -> zooKeeper.exists("/brokers/ids/1", false) != null);
+        await().atMost(PATIENCE).until(() -> write(REPLICATED) == Errors.NONE && write(UNREPLICATED) == Errors.NONE);
     }
 
-    private void startLeader(int id) throws Exception {
-        BrokerServer leader = cluster.start(id, Map.of("controlled.shutdown.enable", "false"));
+    /** Starts the brokers 1 and 2, and returns the only node that can be the controller. Broker 1 leads both topics. */
+    private BrokerServer startCluster() throws Exception {
+        Map<String, String> settings = Map.of("regent.node.roles", "broker", "controlled.shutdown.enable", "false");
+        BrokerServer leader = cluster.start(1, settings);
+        cluster.start(2, settings);
+        BrokerServer controller = cluster.start(3, Map.of("regent.node.roles", "controller"));
+        await().atMost(PATIENCE).until(() -> leader.liveBrokerIds().containsAll(List.of(1, 2)));
         try (Admin admin = TestCluster.admin(leader)) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(id)))))
+            admin.createTopics(List.of(
+                            new NewTopic(REPLICATED, Map.of(0, List.of(1, 2))),
+                            new NewTopic(UNREPLICATED, Map.of(0, List.of(1)))))
                     .all()
                     .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
@@ -93,12 +105,17 @@ class FencedBrokerTest {
                 Map.of("bootstrap.servers", TestCluster.address(leader), "acks", "1", "retries", "0"),
                 new StringSerializer(),
                 new StringSerializer());
-        await().atMost(PATIENCE).until(() -> write() == Errors.NONE);
+        await().atMost(PATIENCE).until(() -> write(REPLICATED) == Errors.NONE && write(UNREPLICATED) == Errors.NONE);
+        return controller;
     }
 
-    private Errors write() throws InterruptedException {
+    private static void create(ZooKeeper session, String path, byte[] data) throws Exception {
+        session.create(path, data, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+    }
+
+    private Errors write(String topic) throws InterruptedException {
         try {
-            producer.send(new ProducerRecord<>(TOPIC, "value")).get();
+            producer.send(new ProducerRecord<>(topic, "value")).get();
             return Errors.NONE;
         } catch (ExecutionException e) {
             return Errors.forException(e.getCause());

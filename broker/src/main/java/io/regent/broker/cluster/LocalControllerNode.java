@@ -130,7 +130,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                         () -> !node.isActive() && node.controllerId().isPresent() && !node.hasSuspects(),
                         store::cachedPartitions))
                 : Optional.empty();
-        node.onSuspected(nodeRegistration::suspected);
+        node.onStandingChanged(nodeRegistration::standingChanged);
         return new LocalControllerNode(
                 node,
                 networkThreads,

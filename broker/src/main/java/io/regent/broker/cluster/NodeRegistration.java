@@ -2,6 +2,7 @@ package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
+import io.regent.controller.port.Standing;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.ClusterZnodes;
@@ -9,9 +10,11 @@ import io.regent.controller.zk.registry.ProcessEvidence;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.LeaderConfirmation;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Registers this node in ZooKeeper. A broker registers as Kafka's brokers do. A controller-only node registers elsewhere, so that no
  * replicas are assigned to it. A preferred controller has another registration that marks it as such.
  *
- * <p>{@link #epoch}, {@link #suspected} and {@link #trusts} are thread-safe; the thread that starts the node registers it once.
+ * <p>{@link #epoch}, {@link #standingChanged} and {@link #allowsWrites} are thread-safe; the thread that starts the node registers it once.
  */
 public final class NodeRegistration implements AutoCloseable {
     /** How long to wait for ZooKeeper to remove the registration. Otherwise it is removed when the session ends. */
@@ -97,16 +100,16 @@ public final class NodeRegistration implements AutoCloseable {
         registrar.registerAgain();
     }
 
-    /** As {@link WriteFence#suspected}; a controller-only node has no writes to refuse. */
-    void suspected(boolean reported) {
+    /** As {@link WriteFence#standingChanged}; a controller-only node has no writes to refuse. */
+    void standingChanged(Standing standing) {
         if (config.hasBrokerRole()) {
-            session.thread().execute(() -> fence.suspected(reported));
+            session.thread().execute(() -> fence.standingChanged(standing));
         }
     }
 
-    /** As {@link WriteFence#trusts}. */
-    public boolean trusts(long brokerEpoch) {
-        return fence.trusts(brokerEpoch);
+    /** As {@link WriteFence#allowsWrites}. */
+    public boolean allowsWrites(LeaderConfirmation confirmation, Set<Integer> isr) {
+        return fence.allowsWrites(confirmation, isr);
     }
 
     /** Removes the registration. The node does not register again, even if the controller removes the registration too. */

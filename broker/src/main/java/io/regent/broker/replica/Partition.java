@@ -2,6 +2,7 @@ package io.regent.broker.replica;
 
 import com.google.common.collect.ImmutableSet;
 import io.regent.broker.log.PartitionLog;
+import io.regent.metadata.LeaderConfirmation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,8 +49,7 @@ public final class Partition {
     private volatile int leaderEpoch = NO_EPOCH;
     private volatile int followedPartitionEpoch = NO_EPOCH;
     private volatile boolean leaderLost;
-    /** The latest broker epoch for which the controller has named this broker as the leader. */
-    private volatile long confirmedBrokerEpoch = NO_EPOCH;
+    private volatile LeaderConfirmation confirmation = LeaderConfirmation.NONE;
 
     Partition(TopicPartition topicPartition, PartitionContext context) {
         this.topicPartition = topicPartition;
@@ -198,18 +198,22 @@ public final class Partition {
     }
 
     /**
-     * Records that the controller has named this broker as the leader, in a request for the given broker epoch. It counts only if
-     * this broker leads in that leader epoch. One thread at a time.
+     * Records that the controller has named this broker as the leader. It counts only if this broker leads in that leader
+     * epoch. One thread at a time.
      */
-    public void confirmLeader(int namedLeaderEpoch, long brokerEpoch) {
+    public void confirmLeader(int namedLeaderEpoch, LeaderConfirmation next) {
         if (isLeader() && namedLeaderEpoch == leaderEpoch) {
-            confirmedBrokerEpoch = Math.max(confirmedBrokerEpoch, brokerEpoch);
+            confirmation = confirmation.followedBy(next);
         }
     }
 
     /** Whether another broker may lead by now, unknown to this one. It lasts until the controller confirms the leader. */
     public boolean isFenced() {
-        return !context.trustedEpochs().test(confirmedBrokerEpoch);
+        return leader.map(this::isFenced).orElse(false);
+    }
+
+    private boolean isFenced(LeaderState state) {
+        return !context.allowsWrites().test(confirmation, state.isr().maximalIsr());
     }
 
     private void lead(PartitionLog own, LeaderAndIsrPartitionState state) {
@@ -323,7 +327,7 @@ public final class Partition {
         lock.readLock().lock();
         try {
             LeaderState state = leader.orElseThrow(this::notLeader);
-            if (isFenced()) {
+            if (isFenced(state)) {
                 throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
                         + topicPartition + " until the controller confirms that it is still the leader");
             }

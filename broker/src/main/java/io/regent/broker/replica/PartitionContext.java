@@ -3,7 +3,9 @@ package io.regent.broker.replica;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.time.MonotonicTime;
-import java.util.function.LongPredicate;
+import io.regent.metadata.LeaderConfirmation;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -11,7 +13,7 @@ import java.util.function.LongSupplier;
  *
  * @param time for lag times, pauses and timeouts
  * @param brokerEpoch this broker's present epoch, the czxid of its registration
- * @param trustedEpochs whether a leadership that the controller confirmed for the given broker epoch allows writes
+ * @param allowsWrites whether a leader with the given confirmation and maximal ISR may accept writes
  */
 public record PartitionContext(
         ReplicaSettings settings,
@@ -20,7 +22,7 @@ public record PartitionContext(
         MetadataCache metadata,
         AlterPartitionChannel isrChanges,
         LongSupplier brokerEpoch,
-        LongPredicate trustedEpochs,
+        BiPredicate<LeaderConfirmation, Set<Integer>> allowsWrites,
         DelayedOperations operations,
         ReplicaMetrics metrics,
         TopicTraffic traffic,

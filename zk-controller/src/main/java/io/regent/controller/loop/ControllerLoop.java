@@ -6,6 +6,7 @@ import io.regent.controller.event.Event;
 import io.regent.controller.port.LinkEvent;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.Standing;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -64,6 +65,7 @@ public final class ControllerLoop {
     private final Peers peers;
     private final DeathReports deathReports;
     private final SilentNodes silentNodes;
+    private final StandingReporter standing;
     private final BrokerReachability reachability;
     private final NodeFitness fitness;
     private final Candidate candidate;
@@ -78,8 +80,6 @@ public final class ControllerLoop {
     private long producerIdFloor;
 
     private final CompletableFuture<Integer> replacedByKRaft = new CompletableFuture<>();
-
-    private Consumer<Boolean> onSuspected = suspected -> {};
 
     private volatile LoopStatus status = LoopStatus.AT_START;
 
@@ -112,6 +112,7 @@ public final class ControllerLoop {
         DeathListener deaths = new DeathListener();
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
+        this.standing = new StandingReporter(settings.nodeId(), peers, silentNodes, () -> status.knownEpoch());
         this.reachability = new BrokerReachability(settings.nodeId(), ports, peers);
         this.fitness = new NodeFitness(
                 settings, ports.link(), phase, peers, reachability, new BrokerSurveys(ports.link(), phase, this::post));
@@ -121,11 +122,11 @@ public final class ControllerLoop {
     }
 
     /**
-     * Sets the listener that gets true when the witnesses' reports against this node reach a verdict, and false when that ends. It
-     * runs on the loop's thread and must not block. Called before {@link #start}.
+     * Sets the listener that gets each change of this node's standing. It runs on the loop's thread and must not block. Called
+     * before {@link #start}.
      */
-    public void onSuspected(Consumer<Boolean> listener) {
-        onSuspected = listener;
+    public void onStandingChanged(Consumer<Standing> listener) {
+        standing.setListener(listener);
     }
 
     /** Starts receiving events from the ports. Called once. */
@@ -323,15 +324,20 @@ public final class ControllerLoop {
             case StoreEvent.BrokersObserved observed -> {
                 peers.brokersObserved(observed);
                 silentNodes.registrationsChanged();
+                standing.update();
                 liveBrokersMayHaveChanged();
                 fitnessMayHaveChanged();
             }
             case StoreEvent.ControllerOnlyNodesObserved observed -> {
                 peers.controllerOnlyNodesObserved(observed.controllers());
                 silentNodes.registrationsChanged();
+                standing.update();
                 fitnessMayHaveChanged();
             }
-            case StoreEvent.SilenceObserved observed -> silentNodes.observed(observed.reports());
+            case StoreEvent.SilenceObserved observed -> {
+                silentNodes.observed(observed.reports());
+                standing.update();
+            }
             case StoreEvent.PreferredControllersObserved observed ->
                 candidate.preferredControllersObserved(observed.nodeIds());
             case StoreEvent.Observed observed -> addToTerm(observed.event());
@@ -402,7 +408,9 @@ public final class ControllerLoop {
 
         @Override
         public void ownVerdictChanged(boolean suspected) {
-            onSuspected.accept(suspected);
+            // Brokers that the same reports make suspected still count as live here: the controller may have elected
+            // one.
+            standing.update();
             if (suspected && activeTerm != null) {
                 resign(Candidate.REPORTED_SILENT);
                 candidate.runForController();
@@ -507,6 +515,7 @@ public final class ControllerLoop {
     }
 
     private void controllerObserved(StoreEvent.ControllerObserved observed) {
+        standing.controllerObserved(observed.owner().orElse(Standing.NO_CONTROLLER));
         candidate.controllerObserved(observed, status.knownEpoch());
         if (activeTerm != null && !observed.ours()) {
             resignAndRunAgain(observed.exists() ? "another node holds /controller" : "/controller was deleted");

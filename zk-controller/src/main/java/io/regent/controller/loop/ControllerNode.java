@@ -6,6 +6,7 @@ import io.regent.controller.port.BrokerLink;
 import io.regent.controller.port.CoordinationStore;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.Standing;
 import io.regent.controller.port.Timers;
 import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.BrokerDisks;
@@ -92,9 +93,9 @@ public final class ControllerNode implements AutoCloseable {
         }
     }
 
-    /** As {@link ControllerLoop#onSuspected}. */
-    public void onSuspected(Consumer<Boolean> listener) {
-        loop.onSuspected(listener);
+    /** As {@link ControllerLoop#onStandingChanged}. */
+    public void onStandingChanged(Consumer<Standing> listener) {
+        loop.onStandingChanged(listener);
     }
 
     /** Starts the loop, which runs for controller as soon as there is a ZooKeeper session. */

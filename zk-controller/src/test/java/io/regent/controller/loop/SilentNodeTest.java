@@ -7,6 +7,8 @@ import io.regent.controller.event.Event;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
 import io.regent.controller.port.SilenceReportsTest;
+import io.regent.controller.port.Standing;
+import io.regent.controller.port.Standing.ControllerKind;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.RegistrationMark;
@@ -142,16 +144,68 @@ class SilentNodeTest extends PeerFixture {
         assertThat(live()).containsExactly(1, 2, 4, 5);
     }
 
+    private List<Standing> recordStandings() {
+        List<Standing> standings = new ArrayList<>();
+        loop.onStandingChanged(standings::add);
+        return standings;
+    }
+
+    private void controllerIs(int node) {
+        deliver(new StoreEvent.ControllerObserved(true, OptionalInt.of(node), node == 1));
+    }
+
     @Test
     void aNodeLearnsWhenTheVerdictAgainstItBeginsAndEnds() {
-        List<Boolean> verdicts = new ArrayList<>();
-        loop.onSuspected(verdicts::add);
+        List<Standing> standings = recordStandings();
         reported(1, 2, 3);
-        assertThat(verdicts).isEmpty();
+        assertThat(standings).isEmpty();
         reported(1, 2, 3, 4);
         reported(1, 2, 3, 4, 5);
         reported(1, 2);
-        assertThat(verdicts).containsExactly(true, false);
+        assertThat(standings).extracting(Standing::reported).containsExactly(true, false);
+    }
+
+    @Test
+    void aNodeLearnsWhatKindOfNodeTheControllerIs() {
+        registerRegentBroker3(epochOf(3));
+        List<Standing> standings = recordStandings();
+        controllerIs(2);
+        controllerIs(3);
+        controllerIs(9);
+        deliver(new StoreEvent.ControllerOnlyNodesObserved(List.of(broker(9, 900))));
+        deliver(new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
+        controllerIs(1);
+        assertThat(standings)
+                .extracting(Standing::controller)
+                .containsExactly(
+                        ControllerKind.KAFKA,
+                        ControllerKind.OTHER_REGENT_NODE,
+                        ControllerKind.UNKNOWN,
+                        ControllerKind.OTHER_REGENT_NODE,
+                        ControllerKind.UNKNOWN,
+                        ControllerKind.THIS_NODE);
+    }
+
+    @Test
+    void aNodeLearnsWhichOtherBrokersAreRegisteredAndNotSilent() {
+        List<Standing> standings = recordStandings();
+        reported(3, 2, 4, 5);
+        deliver(observed(1, 2, 3, 4));
+        reported(3);
+        assertThat(standings)
+                .extracting(Standing::otherLiveBrokers)
+                .containsExactly(Set.of(2, 4, 5), Set.of(2, 4), Set.of(2, 3, 4));
+    }
+
+    @Test
+    void aBrokerThatIsReportedTogetherWithThisNodeCountsAsLiveAtTheVerdict() {
+        List<Standing> standings = recordStandings();
+        Set<PeerWatch.Silent> both = Set.of(registration(1), registration(2));
+        deliver(new StoreEvent.SilenceObserved(new SilenceReports(Map.of(3, both, 4, both, 5, both))));
+        assertThat(standings).allMatch(Standing::reported);
+        assertThat(standings)
+                .extracting(Standing::otherLiveBrokers)
+                .containsExactly(Set.of(2, 3, 4, 5), Set.of(3, 4, 5));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.metadata.LeaderConfirmation;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
@@ -89,8 +90,7 @@ final class SimBroker {
         /** The broker epochs of the requested members, when they had caught up; Regent's leaders send them (KIP-903). */
         Map<Integer, Long> requestedEpochs = Map.of();
 
-        /** The broker epoch of the last LeaderAndIsr that named this broker as the leader. */
-        long confirmedEpoch = -1;
+        LeaderConfirmation confirmation = LeaderConfirmation.NONE;
 
         /** A producer waits for the last record, which this broker has appended as the leader that it still is. */
         boolean hasWaitingProducer;
@@ -207,16 +207,17 @@ final class SimBroker {
                         .add(new LeaderAndIsrPartitionError()
                                 .setPartitionIndex(state.partitionIndex())
                                 .setErrorCode(become(state, id).code()));
-                confirmLeader(state, request.brokerEpoch());
+                confirmLeader(state, request);
             });
         }
         return new LeaderAndIsrResponse(data, request.version());
     }
 
-    private void confirmLeader(LeaderAndIsrPartitionState state, long brokerEpoch) {
+    private void confirmLeader(LeaderAndIsrPartitionState state, LeaderAndIsrRequest request) {
         Replica replica = replicas.get(new PartitionId(state.topicName(), state.partitionIndex()));
         if (replica != null && state.leader() == node.id() && state.leaderEpoch() == replica.leaderEpoch) {
-            replica.confirmedEpoch = Math.max(replica.confirmedEpoch, brokerEpoch);
+            replica.confirmation = replica.confirmation.followedBy(
+                    new LeaderConfirmation(request.brokerEpoch(), request.controllerId(), request.controllerEpoch()));
         }
     }
 

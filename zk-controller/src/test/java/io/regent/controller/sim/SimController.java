@@ -93,18 +93,10 @@ final class SimController {
         if (node.role().isPreferred()) {
             var unused = preferred.register(registration);
         }
-        loop.onSuspected(this::verdictChanged);
+        loop.onStandingChanged(node::standingChanged);
         loop.start();
         if (world.reportsSilence()) {
             new SimSilence(world, node, peers).start();
-        }
-    }
-
-    /** The witnesses' verdict against this node has begun or ended. */
-    private void verdictChanged(boolean suspected) {
-        node.reported(suspected);
-        if (suspected) {
-            world.counters().silentWasFound();
         }
     }
 

@@ -3,6 +3,7 @@ package io.regent.controller.sim;
 import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.loop.ControllerLoop;
 import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.Standing;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.BrokerRegistrar;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -54,8 +56,8 @@ final class SimNode {
     private SimBroker broker;
     private Optional<WriteFence> fence = Optional.empty();
 
-    /** Whether the witnesses report this node, as far as it has seen. */
-    private boolean reported;
+    /** What this node has last read about the reports against it, the controller and the live brokers. */
+    private Standing standing = Standing.UNKNOWN;
 
     /** When it last was stopping, or had lost its process or its session. */
     private long goneMs = Long.MIN_VALUE;
@@ -132,7 +134,7 @@ final class SimNode {
             markGone();
         }
         stopping = false;
-        reported = false;
+        standing = Standing.UNKNOWN;
         process = new SimProcess(world.clock());
         session = new SimSession(
                 world.zooKeeper(),
@@ -256,19 +258,27 @@ final class SimNode {
         return simController.isPresent() ? loop().status().controllerId() : broker.controller();
     }
 
-    /** The witnesses' verdict against this node has begun or ended. */
-    void reported(boolean suspected) {
-        reported = suspected;
-        fence.ifPresent(own -> session.thread().execute(() -> own.suspected(suspected)));
+    void standingChanged(Standing now) {
+        if (now.reported() && !standing.reported()) {
+            world.counters().silentWasFound();
+        }
+        standing = now;
+        fence.ifPresent(own -> session.thread().execute(() -> own.standingChanged(now)));
     }
 
-    /** Whether this Regent broker can know that others may lead in its place. */
-    boolean knowsOfSuspicion() {
-        return fence.isPresent() && !stopping && session.isConnected() && (reported || !isRegistered());
+    /** Whether this Regent broker can know that another member of the ISR may lead in its place. */
+    boolean knowsOfSuspicion(SimBroker.Replica led) {
+        return fence.isPresent()
+                && !stopping
+                && session.isConnected()
+                && (standing.reported() || !isRegistered())
+                && standing.controller() == Standing.ControllerKind.OTHER_REGENT_NODE
+                && standing.otherLiveBrokers().stream().anyMatch(led.isr::contains);
     }
 
     boolean acceptsWrites(SimBroker.Replica led) {
-        return fence.map(own -> own.trusts(led.confirmedEpoch)).orElse(true);
+        Set<Integer> maximalIsr = Set.copyOf(led.isr.union(led.requestedIsr).toList());
+        return fence.map(own -> own.allowsWrites(led.confirmation, maximalIsr)).orElse(true);
     }
 
     /** Its process or its session has ended. */

@@ -305,7 +305,7 @@ final class SimWorld implements AutoCloseable {
                         .filter(active -> canNotify(active, leader))
                         .isPresent();
         brokerSafetyChecks.acknowledgedAlone(leader.id(), partition, isOld);
-        brokerSafetyChecks.acceptedWrite(leader.id(), leader.knowsOfSuspicion());
+        brokerSafetyChecks.acceptedWrite(leader.id(), leader.knowsOfSuspicion(led));
     }
 
     private boolean canNotify(SimNode active, SimNode broker) {

@@ -5,6 +5,7 @@ import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.fetcher.FetchTarget;
 import io.regent.broker.replica.fetcher.ReplicaFetchers;
+import io.regent.metadata.LeaderConfirmation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -160,16 +161,17 @@ final class ControlRequestProcessor {
                 : takeRole(round, partition, state, wantedId);
         // Also for a known state: a broker that has registered again may be sent its roles unchanged.
         if (state.leader() == context.brokerId()) {
-            partition.confirmLeader(state.leaderEpoch(), brokerEpochOf(round.request));
+            partition.confirmLeader(state.leaderEpoch(), confirmationBy(round.request));
         }
         return error;
     }
 
     /** A request without a broker epoch counts for the present registration, or it could never lift the fence. */
-    private long brokerEpochOf(LeaderAndIsrRequest request) {
-        return request.brokerEpoch() == LeaderAndIsrRequest.UNKNOWN_BROKER_EPOCH
+    private LeaderConfirmation confirmationBy(LeaderAndIsrRequest request) {
+        long brokerEpoch = request.brokerEpoch() == LeaderAndIsrRequest.UNKNOWN_BROKER_EPOCH
                 ? context.brokerEpoch().getAsLong()
                 : request.brokerEpoch();
+        return new LeaderConfirmation(brokerEpoch, request.controllerId(), request.controllerEpoch());
     }
 
     /** The controller gives a topic its id without a new epoch; anything else that is not newer is stale. */

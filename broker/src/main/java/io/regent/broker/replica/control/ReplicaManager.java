@@ -22,14 +22,16 @@ import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
 import io.regent.broker.time.MonotonicTime;
+import io.regent.metadata.LeaderConfirmation;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -82,7 +84,7 @@ public final class ReplicaManager implements AutoCloseable {
      *
      * @param isrChanges to the controller
      * @param brokerEpoch this broker's present epoch: the czxid of its registration
-     * @param trustedEpochs see {@link PartitionContext}
+     * @param allowsWrites see {@link PartitionContext}
      * @param scheduler started already; closed by the caller, after this manager
      * @param sensors likewise
      * @param traffic likewise
@@ -94,7 +96,7 @@ public final class ReplicaManager implements AutoCloseable {
             MetadataCache metadata,
             AlterPartitionChannel isrChanges,
             LongSupplier brokerEpoch,
-            LongPredicate trustedEpochs,
+            BiPredicate<LeaderConfirmation, Set<Integer>> allowsWrites,
             Scheduler scheduler,
             Metrics sensors,
             TopicTraffic traffic,
@@ -108,7 +110,7 @@ public final class ReplicaManager implements AutoCloseable {
                 environment.metadata(),
                 environment.isrChanges(),
                 environment.brokerEpoch(),
-                environment.trustedEpochs(),
+                environment.allowsWrites(),
                 new DelayedOperations(),
                 new ReplicaMetrics(),
                 environment.traffic(),

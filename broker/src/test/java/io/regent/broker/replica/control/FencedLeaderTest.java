@@ -11,11 +11,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.replica.Partition;
+import io.regent.controller.port.Standing;
+import io.regent.controller.port.Standing.ControllerKind;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractControlRequest;
+import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +37,7 @@ class FencedLeaderTest {
     void lead() {
         broker = new TestBroker(1, dir);
         broker.fence.registered(broker.brokerEpoch.get());
+        reported(false);
         partition = broker.lead(5, 1, 2);
         append(broker, "before");
     }
@@ -40,6 +45,11 @@ class FencedLeaderTest {
     @AfterEach
     void stop() throws Exception {
         broker.close();
+    }
+
+    private void reported(boolean reported) {
+        broker.fence.standingChanged(
+                new Standing(reported, ControllerKind.OTHER_REGENT_NODE, 8, CONTROLLER_EPOCH, Set.of(2, 3)));
     }
 
     private void registerAgain() {
@@ -75,9 +85,55 @@ class FencedLeaderTest {
     @Test
     void anEarlierWriteIsStillReplicatedAndAcknowledged() {
         var produced = produce(broker, -1, "a");
-        broker.fence.suspected(true);
+        reported(true);
         follow(broker, 2, 2);
         assertThat(produced).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
+    }
+
+    @Test
+    void aLeaderThatIsAloneInItsIsrAcceptsWrites() {
+        broker.lead(6, 1);
+        reported(true);
+        append(broker, "after");
+        assertThat(partition.isFenced()).isFalse();
+    }
+
+    @Test
+    void aFollowerThatMayHaveJoinedTheIsrCanTakeOver() {
+        broker.lead(6, 1);
+        reported(true);
+        follow(broker, 2, 1);
+        assertThat(partition.isr()).containsExactly(1);
+        assertFenced();
+    }
+
+    @Test
+    void theFenceIsLiftedWhenTheControllerHasConfirmedThatTheLeaderIsAlone() {
+        reported(true);
+        broker.time.sleep(TestBroker.LAG_MS + 1);
+        partition.maybeShrinkIsr();
+        assertFenced();
+        broker.controller.agree();
+        append(broker, "after");
+    }
+
+    @Test
+    void anUnchangedRoleFromKafkasControllerLiftsTheFence() {
+        reported(true);
+        broker.fence.standingChanged(new Standing(true, ControllerKind.KAFKA, 7, CONTROLLER_EPOCH, Set.of(2, 3)));
+        assertFenced();
+        broker.replicas
+                .leaderAndIsr(new LeaderAndIsrRequest.Builder(
+                                (short) 7,
+                                7,
+                                CONTROLLER_EPOCH,
+                                broker.brokerEpoch.get(),
+                                List.of(state(1, 5, 50, List.of(1, 2))),
+                                broker.topicIds,
+                                List.of())
+                        .build())
+                .join();
+        append(broker, "after");
     }
 
     @Test
@@ -126,10 +182,10 @@ class FencedLeaderTest {
 
     @Test
     void aRoleForTheReportedRegistrationDoesNotLiftTheFence() {
-        broker.fence.suspected(true);
+        reported(true);
         broker.lead(6, 1, 2);
         assertFenced();
-        broker.fence.suspected(false);
+        reported(false);
         assertFenced();
         registerAgain();
         assertFenced();

@@ -64,6 +64,9 @@ public record BrokerInsight(
         /** The last deaths that this node noticed, oldest first. */
         List<NoticedDeath> deaths();
 
+        /** The brokers that this node suspects. The controller may still announce one that no other replica can replace. */
+        Set<Integer> suspected();
+
         /** What keeps this node from serving the brokers, or could not be checked; the most serious first. */
         List<Finding> findings();
     }

@@ -2,7 +2,7 @@ package io.regent.broker;
 
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.metadata.BrokerMetadata;
-import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.Endpoint;
 import java.time.Duration;
@@ -155,12 +155,11 @@ public final class BrokerServer {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whether the controller has announced this partition to this broker, with a leader. */
+    /** Whether the controller has announced this partition to this broker, with a live leader. */
     public boolean knowsLeaderOf(TopicPartition partition) {
-        return running.metadata()
-                .current()
-                .partition(partition)
-                .filter(PartitionMetadata::hasLeader)
+        MetadataSnapshot now = running.metadata().current();
+        return now.partition(partition)
+                .filter(state -> now.isAlive(state.leader()))
                 .isPresent();
     }
 

@@ -19,7 +19,7 @@ const TIME = ['time', change => exactClock(change.at), 'bare'], CHANGE = ['chang
 function history(partition) {
   return [
     note(partition.replicas === undefined ? 'This partition no longer exists.' : `Leader ${leader(partition.leader)}, preferred ${partition.preferredLeader}, `
-      + `in sync ${list(partition.isr)} of ${list(partition.replicas)}, leader epoch ${partition.leaderEpoch}.`),
+      + `in sync ${list(partition.inSync)} of ${list(partition.replicas)}, leader epoch ${partition.leaderEpoch}.`),
     table(partition.changes, [TIME, CHANGE, REASON]) || note('This broker remembers no change of the partition.')];
 }
 

@@ -49,7 +49,7 @@ export const startTopics = () => startListing({
       ['partition', each => historyLink(topic.name, each.partition, `partition ${each.partition}`)],
       ['condition', partitionCondition, 'bare'],
       ['leader', leader],
-      ['in sync', each => list(each.isr)],
+      ['in sync', each => list(each.inSync)],
       ['replicas', each => list(each.replicas)],
       ['size', each => known(each.bytes, bytes), 'n'],
       ['offsets', offsets, 'n']], { key: each => each.partition }),

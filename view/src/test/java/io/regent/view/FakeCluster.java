@@ -39,6 +39,7 @@ public final class FakeCluster implements ControllerInsight {
     public volatile List<Reassignment> reassignments = List.of();
     public volatile List<OpenTransaction> transactions = List.of();
     public volatile List<Finding> findings = List.of();
+    public volatile Set<Integer> suspected = Set.of();
     public volatile List<PastTerm> terms = List.of();
     public volatile Optional<OperationsState> operations = Optional.empty();
     public volatile OptionalLong zooKeeperUnreachableSinceMs = OptionalLong.empty();
@@ -146,6 +147,11 @@ public final class FakeCluster implements ControllerInsight {
     @Override
     public List<NoticedDeath> deaths() {
         return deaths;
+    }
+
+    @Override
+    public Set<Integer> suspected() {
+        return suspected;
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.metrics.Measurable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -122,6 +123,40 @@ class HttpAdminEndpointTest {
         assertThat(json("/cluster").at("/findings").toString().replace('"', '\''))
                 .isEqualTo("[{'code':'not-authorized','level':'error','message':'Denied.','key':'super.users',"
                         + "'nodes':[2,3],'remedy':'Allow it.'}]");
+    }
+
+    @Test
+    void aLeaderOrIsrMemberThatIsNotLiveDoesNotCount() throws Exception {
+        cluster.configure("followed", Map.of("min.insync.replicas", "2"));
+        cluster.announce(
+                List.of(1),
+                List.of(
+                        state("followed", 0, 1, List.of(1, 2), List.of(1, 2)),
+                        state("led", 0, 2, List.of(2), List.of(2))));
+        Awaitility.await().until(() -> json("/cluster").at("/partitions/total").asInt() == 2);
+
+        JsonNode answer = json("/cluster");
+        assertThat(answer.at("/partitions/leaderless").asInt()).isEqualTo(1);
+        assertThat(answer.at("/partitions/belowMinIsr").asInt()).isEqualTo(1);
+        assertThat(answer.at("/partitions/rows/0/leader").isNull()).isTrue();
+        assertThat(answer.at("/partitions/rows/1/isr")).hasToString("[1,2]");
+        assertThat(answer.at("/partitions/rows/1/inSync")).hasToString("[1]");
+        assertThat(answer.at("/brokers/1/leads").asInt(-1)).isZero();
+    }
+
+    @Test
+    void aLeaderThatIsStillAnnouncedIsDownWhileItIsSuspected() throws Exception {
+        cluster.announce(List.of(1, 2), List.of(state("led", 0, 2, List.of(2), List.of(2))));
+        Awaitility.await().until(() -> json("/cluster").at("/brokers/1/live").asBoolean());
+
+        cluster.suspected = Set.of(2);
+        Awaitility.await()
+                .until(() -> json("/cluster").at("/partitions/leaderless").asInt() == 1);
+        assertThat(json("/cluster").at("/brokers/1/live").asBoolean(true)).isFalse();
+
+        cluster.suspected = Set.of();
+        Awaitility.await()
+                .until(() -> json("/cluster").at("/partitions/leaderless").asInt() == 0);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** What this node knows of the controller, from its local controller and from ZooKeeper. Any thread. */
@@ -31,6 +32,11 @@ record KnownController(ControllerNode node, ClusterZnodes znodes) implements Bro
     @Override
     public List<NoticedDeath> deaths() {
         return node.history().deaths();
+    }
+
+    @Override
+    public Set<Integer> suspected() {
+        return node.status().suspected();
     }
 
     @Override

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> dead) {
     /**
      * @param epoch of the broker's last registration; 0 if no controller has recorded one
-     * @param digest changes with the assignments of its partitions, and with whether they have a leader
+     * @param digest changes with the assignments of its partitions, and with whether they have a live leader
      */
     public record Loss(long epoch, int replicas, int digest) {}
 
@@ -55,7 +55,7 @@ public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> 
                             topic.name(),
                             number,
                             assignment,
-                            topic.state(number).hasLeader());
+                            image.isLive(topic.state(number).leader()));
                 }
             }
         }

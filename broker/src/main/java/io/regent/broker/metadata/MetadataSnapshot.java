@@ -2,11 +2,13 @@ package io.regent.broker.metadata;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -92,6 +94,22 @@ public final class MetadataSnapshot {
 
     public boolean isAlive(int brokerId) {
         return brokers.containsKey(brokerId);
+    }
+
+    /** The members of the partition's ISR that are alive. A dead broker may stay in an ISR until its session ends. */
+    public List<Integer> aliveIsr(PartitionMetadata partition) {
+        return brokers.keySet().containsAll(partition.isr())
+                ? partition.isr()
+                : partition.isr().stream().filter(this::isAlive).toList();
+    }
+
+    /** The same cluster in which these brokers are not alive. */
+    public MetadataSnapshot without(Set<Integer> brokerIds) {
+        SortedMap<Integer, BrokerMetadata> rest = new TreeMap<>(brokers);
+        return rest.keySet().removeAll(brokerIds)
+                ? new MetadataSnapshot(
+                        topics, namesById, Collections.unmodifiableSortedMap(rest), controllerId, partitionCount)
+                : this;
     }
 
     public Optional<BrokerMetadata> broker(int brokerId) {

@@ -18,7 +18,7 @@ public record PartitionMetadata(
         List<Integer> isr,
         List<Integer> offlineReplicas) {
 
-    /** Whether the partition has a leader at all; it may still be on a broker that just died. */
+    /** Whether the partition has a leader at all; it may be a broker that is not alive. */
     public boolean hasLeader() {
         return leader >= 0;
     }

@@ -1,6 +1,7 @@
 package io.regent.broker.replica;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.replica.IsrPolicy.LeaderView;
 import java.util.Collection;
 import java.util.Map;
@@ -158,12 +159,15 @@ public final class LeaderState {
         return Math.min(log.config().minInSyncReplicas, followers.size() + 1);
     }
 
-    boolean isUnderMinIsr() {
-        return isr.isr().size() < minIsr();
-    }
-
-    boolean isAtMinIsr() {
-        return isr.isr().size() == minIsr();
+    /**
+     * How many members of the ISR are alive, for metrics. A suspected follower may stay in the ISR until its session ends. Writes
+     * still wait for it and count it, since it may be fetching after all.
+     */
+    int aliveIsrSize() {
+        MetadataSnapshot now = context.metadata().current();
+        return (int) isr.isr().stream()
+                .filter(id -> id == context.brokerId() || now.isAlive(id))
+                .count();
     }
 
     LeaderView view() {
@@ -210,7 +214,7 @@ public final class LeaderState {
 
     /** Under the read or write lock: raises the high watermark as far as the ISR has come. @return whether it rose */
     boolean maybeIncrementHighWatermark() {
-        if (isUnderMinIsr()) {
+        if (isr.isr().size() < minIsr()) {
             return false;
         }
         LogOffsetMetadata next = IsrPolicy.highWatermark(

@@ -119,17 +119,22 @@ public final class Partition {
         return assignment.isAdding(brokerId);
     }
 
+    /** 0 on a follower. */
+    int aliveIsrSize() {
+        return leader.map(LeaderState::aliveIsrSize).orElse(0);
+    }
+
     public boolean isUnderReplicated() {
-        return leader.map(state -> state.isr().isr().size() < assignment.replicationFactor())
+        return leader.map(state -> state.aliveIsrSize() < assignment.replicationFactor())
                 .orElse(false);
     }
 
     public boolean isUnderMinIsr() {
-        return leader.map(LeaderState::isUnderMinIsr).orElse(false);
+        return leader.map(state -> state.aliveIsrSize() < state.minIsr()).orElse(false);
     }
 
     public boolean isAtMinIsr() {
-        return leader.map(LeaderState::isAtMinIsr).orElse(false);
+        return leader.map(state -> state.aliveIsrSize() == state.minIsr()).orElse(false);
     }
 
     int producerIdCount() {

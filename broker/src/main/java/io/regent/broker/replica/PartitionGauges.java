@@ -18,8 +18,7 @@ final class PartitionGauges implements AutoCloseable {
             "UnderReplicated", partition -> partition.isUnderReplicated() ? 1 : 0,
             "UnderMinIsr", partition -> partition.isUnderMinIsr() ? 1 : 0,
             "AtMinIsr", partition -> partition.isAtMinIsr() ? 1 : 0,
-            "InSyncReplicasCount",
-                    partition -> partition.isLeader() ? partition.isr().size() : 0,
+            "InSyncReplicasCount", Partition::aliveIsrSize,
             "ReplicasCount", partition -> partition.isLeader() ? partition.replicationFactor() : 0,
             "LastStableOffsetLag",
                     partition -> partition

@@ -2,6 +2,7 @@ package io.regent.cli.client;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -43,8 +45,6 @@ record ClusterHealth(
                                     () -> Contact.open(Contact.addressOf(broker), destination.settings(), timeout))
                             .thenAccept(Contact::close)
                             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
-            PartitionHealth partitions = PartitionHealth.read(contact, metadata.topicMetadata());
-
             List<Integer> live =
                     metadata.brokers().stream().map(Node::id).sorted().toList();
             NavigableSet<Integer> down = new TreeSet<>();
@@ -59,6 +59,8 @@ record ClusterHealth(
             probes.forEach((broker, probe) -> Background.failureOf(probe)
                     .ifPresent(
                             reason -> unreachable.put(broker.id(), Contact.addressOf(broker) + " (" + reason + ")")));
+            PartitionHealth partitions = PartitionHealth.read(
+                    contact, metadata.topicMetadata(), Sets.difference(Set.copyOf(live), unreachable.keySet()));
             return new ClusterHealth(
                     Optional.ofNullable(metadata.controller()).map(Node::id), live, down, unreachable, partitions);
         }

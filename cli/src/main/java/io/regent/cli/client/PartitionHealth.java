@@ -7,7 +7,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -28,7 +31,20 @@ record PartitionHealth(
         List<String> unjudged) {
     private static final int MAX_NAMED = 5;
 
-    static PartitionHealth read(Contact contact, Collection<TopicMetadata> topics) {
+    /** @param serving the brokers that count as leaders and as members of an ISR. A dead one may stay either until its session ends */
+    static PartitionHealth read(Contact contact, Collection<TopicMetadata> topics, Set<Integer> serving) {
+        return of(topics, serving, names -> contact.setting(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, names));
+    }
+
+    /** @param minIsrOf reads {@code min.insync.replicas} of those of the given topics for which it can */
+    static PartitionHealth of(
+            Collection<TopicMetadata> topics,
+            Set<Integer> serving,
+            Function<List<String>, Map<String, Integer>> minIsrOf) {
+        Predicate<PartitionMetadata> isLed =
+                partition -> partition.leaderId.filter(serving::contains).isPresent();
+        ToLongFunction<PartitionMetadata> inSync = partition ->
+                partition.inSyncReplicaIds.stream().filter(serving::contains).count();
         List<PartitionMetadata> partitions = topics.stream()
                 .sorted(Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::topic))
                 .flatMap(topic ->
@@ -36,17 +52,17 @@ record PartitionHealth(
                 .toList();
         // Brokers require no more in-sync replicas than a partition has replicas, so a full ISR is always enough.
         List<PartitionMetadata> lacking = partitions.stream()
-                .filter(partition -> partition.leaderId.isPresent()
-                        && partition.inSyncReplicaIds.size() < partition.replicaIds.size())
+                .filter(isLed)
+                .filter(partition -> inSync.applyAsLong(partition) < partition.replicaIds.size())
                 .toList();
         List<String> names =
                 lacking.stream().map(PartitionMetadata::topic).distinct().toList();
-        Map<String, Integer> minIsr = contact.setting(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, names);
+        Map<String, Integer> minIsr = minIsrOf.apply(names);
         Predicate<PartitionMetadata> refusesWrites =
-                partition -> partition.inSyncReplicaIds.size() < minIsr.getOrDefault(partition.topic(), 1);
+                partition -> inSync.applyAsLong(partition) < minIsr.getOrDefault(partition.topic(), 1);
         return new PartitionHealth(
                 partitions.size(),
-                select(partitions, partition -> partition.leaderId.isEmpty()),
+                select(partitions, isLed.negate()),
                 select(lacking, refusesWrites),
                 select(lacking, refusesWrites.negate()),
                 names.stream().filter(name -> !minIsr.containsKey(name)).toList());

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -290,7 +291,9 @@ public final class ProduceCommand implements Callable<Integer> {
         }
         CompletableFuture<List<String>> problems = Background.start(() -> {
             try (ClusterClient cluster = ClusterClient.connect(destination, DIAGNOSIS_TIMEOUT)) {
-                return PartitionHealth.read(cluster.contact(), List.of(cluster.topic(topic)))
+                Set<Integer> live =
+                        cluster.contact().metadata(List.of()).brokersById().keySet();
+                return PartitionHealth.read(cluster.contact(), List.of(cluster.topic(topic)), live)
                         .problems();
             }
         });

@@ -87,7 +87,7 @@ final class EnterCommand implements Callable<Integer> {
     }
 
     private Handover handover(OperatedCluster cluster, ProgressLine progress) {
-        ClusterImage image = cluster.image();
+        ClusterImage image = cluster.imageWithoutSilentBrokers(cluster.read().marks());
         Set<Integer> unmarked =
                 Sets.difference(brokers.get(), image.marks().maintenance().keySet());
         if (!unmarked.isEmpty()) {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The partitions that brokers in maintenance still lead, sorted. Pure.
+ * The partitions that live brokers in maintenance still lead, sorted. Pure.
  *
  * @param pending another member of the ISR can lead them
  * @param irreplaceable no other can
@@ -19,6 +19,7 @@ record Handover(List<PartitionId> pending, List<PartitionId> irreplaceable) {
     static Handover of(Set<Integer> brokers, ClusterImage image) {
         Map<Boolean, List<PartitionId>> byMovable = RestartCheck.partitionsOn(brokers, image).stream()
                 .filter(partition -> brokers.contains(image.state(partition).leader()))
+                .filter(partition -> image.isLive(image.state(partition).leader()))
                 .collect(Collectors.partitioningBy(partition -> image.state(partition).isr().stream()
                         .anyMatch(id -> !brokers.contains(id)
                                 && image.isLive(id)

@@ -87,7 +87,7 @@ final class LeaveCommand implements Callable<Integer> {
         if (!marked.isEmpty()) {
             throw new CommandFailure("another command has put " + Output.brokers(marked) + " into maintenance again");
         }
-        ClusterImage image = cluster.image(stored.marks());
+        ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
         Recovery recovery = Recovery.of(
                 ids, image, image.storesClaims() && stored.controllerKind() == OperationZnodes.ControllerKind.REGENT);
         if (!recovery.isComplete()) {

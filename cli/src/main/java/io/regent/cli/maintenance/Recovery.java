@@ -16,7 +16,7 @@ import java.util.Set;
  * What brokers still lack after their maintenance. All lists are sorted. Pure.
  *
  * @param notLive the brokers that are not registered, or whose registration the controller has not handled
- * @param notInSync partitions with a leader, whose ISR lacks one of the brokers
+ * @param notInSync partitions with a live leader, whose ISR lacks one of the brokers
  * @param notLeading partitions whose preferred leader is one of the brokers, in sync, and not the leader
  * @param leaderless partitions in which nobody can catch up; they are not waited for
  */
@@ -44,7 +44,7 @@ record Recovery(
             PartitionState state = image.state(partition);
             // A reassignment may take hours to add a replica, and may change the preferred leader.
             Replicas staying = assignment.target().without(assignment.adding());
-            if (!state.hasLeader()) {
+            if (!image.isLive(state.leader())) {
                 leaderless.add(partition);
             } else if (staying.without(state.isr()).stream().anyMatch(brokers::contains)) {
                 notInSync.add(partition);

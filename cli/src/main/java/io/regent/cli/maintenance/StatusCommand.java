@@ -53,7 +53,9 @@ final class StatusCommand implements Runnable {
                     states.stream()
                             .filter(state -> image.isLive(id) && state.isr().contains(id))
                             .count(),
-                    states.stream().filter(state -> state.leader() == id).count());
+                    states.stream()
+                            .filter(state -> image.isLive(id) && state.leader() == id)
+                            .count());
         }
 
         String[] cells() {
@@ -93,7 +95,7 @@ final class StatusCommand implements Runnable {
         Output output = access.output();
         try (OperatedCluster cluster = access.open()) {
             OperationZnodes.Stored stored = cluster.readAfterTakeover(output);
-            ClusterImage image = cluster.image(stored.marks());
+            ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
             List<Row> rows =
                     BrokerIds.known(image).stream().map(id -> Row.of(id, image)).toList();
             output.result(

@@ -35,7 +35,7 @@ record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCheck che
      * @throws CommandFailure if a broker is unknown
      */
     static Verdict read(SortedSet<Integer> brokers, OperationZnodes.Stored stored, OperatedCluster cluster) {
-        ClusterImage loaded = cluster.image(stored.marks());
+        ClusterImage loaded = cluster.imageWithoutSilentBrokers(stored.marks());
         BrokerIds.requireKnown(brokers, loaded);
         OperatedCluster.WithMinIsr completed = cluster.withMinIsr(loaded);
         ClusterImage image = completed.image();

@@ -125,13 +125,13 @@ public final class ZooKeeperView implements AutoCloseable {
     }
 
     /**
-     * The leader of a partition, or {@link ActiveController#NO_BROKER}.
+     * The leader of a partition, or {@link ActiveController#NO_BROKER} if it has none or that broker is not registered.
      *
      * @throws CommandFailure when the partition does not exist
      */
     public int leaderOf(String topic, int partition) {
         PartitionState state = stateOf(topic, partition);
-        return state.hasLeader() ? state.leader() : ActiveController.NO_BROKER;
+        return brokers().contains(state.leader()) ? state.leader() : ActiveController.NO_BROKER;
     }
 
     /** @throws CommandFailure when the partition does not exist */

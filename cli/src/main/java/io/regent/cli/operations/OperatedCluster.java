@@ -4,6 +4,7 @@ import io.regent.broker.StartupException;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Reads;
+import io.regent.controller.port.SilenceReports;
 import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ReadOnlySession;
 import io.regent.controller.zk.client.RetriedCall;
@@ -13,15 +14,19 @@ import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.registry.SilenceReporter;
 import io.regent.controller.zk.store.ClusterReader;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.ImageEditor;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.znode.ClusterIdZnode;
+import io.regent.metadata.znode.SilenceZnodes;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -153,6 +158,21 @@ public final class OperatedCluster implements AutoCloseable {
         } catch (ZkUnreachableException | StartupException e) {
             throw explained(e);
         }
+    }
+
+    /**
+     * As {@link #image(BrokerMarks)}, but a broker that the other nodes report as silent is not live. It may stay a leader or a member
+     * of an ISR until its session ends.
+     */
+    public ClusterImage imageWithoutSilentBrokers(BrokerMarks marks) {
+        ClusterImage image = image(marks);
+        SilenceReports reports = SilenceReporter.reports(
+                await(RetriedCall.call(session, handle -> handle.children(SilenceZnodes.PARENT))));
+        ImageEditor editor = image.edit();
+        image.brokers().keySet().stream()
+                .filter(id -> !reports.verdict(id, Set.of()).isEmpty())
+                .forEach(editor::removeBroker);
+        return editor.image();
     }
 
     /** The logs and volumes of the live brokers. */

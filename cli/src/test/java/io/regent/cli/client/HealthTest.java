@@ -14,10 +14,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +101,31 @@ class HealthTest {
             assertThat(health.get("healthy").asBoolean(true)).isFalse();
             assertThat(health.at("/problems/0").asText()).contains("no response in time");
         }
+    }
+
+    @Test
+    void aLeaderOrIsrMemberThatDoesNotServeDoesNotCount() {
+        List<PartitionMetadata> partitions =
+                List.of(inSync(0, 3, 1), inSync(1, 1, 3), inSync(2, 1, 2, 3), inSync(3, 1, 2));
+
+        PartitionHealth health = PartitionHealth.of(
+                List.of(new TopicMetadata(Errors.NONE, "t", false, partitions)), Set.of(1, 2), names -> Map.of("t", 2));
+
+        assertThat(health.leaderless()).containsExactly(new TopicPartition("t", 0));
+        assertThat(health.underMinIsr()).containsExactly(new TopicPartition("t", 1));
+        assertThat(health.underReplicated()).containsExactly(new TopicPartition("t", 2));
+    }
+
+    /** A partition whose first replica leads, and whose ISR has all replicas. */
+    private static PartitionMetadata inSync(int number, Integer... replicas) {
+        return new PartitionMetadata(
+                Errors.NONE,
+                new TopicPartition("t", number),
+                Optional.of(replicas[0]),
+                Optional.of(0),
+                List.of(replicas),
+                List.of(replicas),
+                List.of());
     }
 
     @Test

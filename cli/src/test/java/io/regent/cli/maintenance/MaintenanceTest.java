@@ -13,6 +13,7 @@ import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.znode.SilenceZnodes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,6 +73,25 @@ class MaintenanceTest {
         assertThat(cluster.run("maintenance check 1 2").exitsWith(1).out())
                 .contains("puts 3 partitions at risk", "t-0 would have 1 in sync, below min.insync.replicas=2");
         assertThat(marked()).isEmpty();
+    }
+
+    @Test
+    void aSilentBrokerDoesNotCountThoughItIsStillRegisteredAndLeads() throws Exception {
+        try (ZooKeeper witnesses = new ZooKeeper(cluster.connect(), 30_000, event -> {})) {
+            for (int witness : List.of(7, 8, 9)) {
+                String report = SilenceZnodes.path(new SilenceZnodes.Report(witness, Map.of(3, true)));
+                for (String path : List.of(SilenceZnodes.witnessPath(witness), report)) {
+                    witnesses.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+                }
+            }
+
+            JsonNode third =
+                    cluster.run("maintenance status --json").exitsWith(0).json().at("/brokers/2");
+            assertThat(third.get("live").asBoolean(true)).isFalse();
+            assertThat(third.get("inSync").asInt(-1)).isZero();
+            assertThat(third.get("leaders").asInt(-1)).isZero();
+            cluster.run("maintenance check 1").exitsWith(1);
+        }
     }
 
     @Test

@@ -17,13 +17,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Follows what the controller announces, and remembers the last changes.
+ * Follows what the controller announces, and remembers the last changes. A broker that this node suspects does not count as live,
+ * although the controller announces it for as long as it leads a partition that no other replica can take over.
  *
  * <p>Snapshots are compared on a thread of its own, so that the controller's requests do not wait for it. Any thread may read.
  */
@@ -36,12 +38,19 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     /** Announcements that wait to be compared. Beyond it, several become one change. */
     private static final int MAX_WAITING = 100;
 
+    /** How often the suspected brokers are checked while nothing is announced. */
+    private static final long SUSPECTS_CHECK_MS = 250;
+
     private record Announcement(long atMs, MetadataSnapshot snapshot) {}
 
     private final Supplier<TopicSettings> settings;
+    private final Supplier<Set<Integer>> suspected;
     private final LongSupplier clockMs;
     private final BlockingQueue<Announcement> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
     private final Thread thread;
+
+    /** The last snapshot as it was announced. Used by the comparing thread only. */
+    private MetadataSnapshot announced;
 
     // Guarded by this.
     private final Deque<Change> changes = new ArrayDeque<>();
@@ -50,7 +59,13 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     private Overview newest;
 
     /** @param clockMs milliseconds since 1970 */
-    ClusterHistory(MetadataSnapshot now, Supplier<TopicSettings> settings, LongSupplier clockMs) {
+    ClusterHistory(
+            MetadataSnapshot now,
+            Supplier<TopicSettings> settings,
+            Supplier<Set<Integer>> suspected,
+            LongSupplier clockMs) {
+        this.announced = now;
+        this.suspected = suspected;
         this.settings = settings;
         this.clockMs = clockMs;
         this.newest = Overview.of(now, settings.get());
@@ -64,8 +79,8 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
 
     @Override
     public void onUpdate(MetadataSnapshot now, Set<TopicPartition> deleted) {
-        Announcement announced = new Announcement(clockMs.getAsLong(), now);
-        while (!waiting.offer(announced)) {
+        Announcement next = new Announcement(clockMs.getAsLong(), now);
+        while (!waiting.offer(next)) {
             // The changes of a dropped snapshot appear in the next one.
             waiting.poll();
         }
@@ -74,8 +89,12 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     private void run() {
         try {
             while (true) {
-                Announcement next = waiting.take();
-                add(next.atMs(), next.snapshot());
+                Announcement next = waiting.poll(SUSPECTS_CHECK_MS, TimeUnit.MILLISECONDS);
+                if (next == null) {
+                    checkSuspects(clockMs.getAsLong());
+                } else {
+                    add(next.atMs(), next.snapshot());
+                }
             }
         } catch (InterruptedException e) {
             // Closed.
@@ -83,21 +102,30 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
         }
     }
 
+    /** Counts the last announcement again if a suspicion has begun or ended since. */
+    void checkSuspects(long atMs) {
+        if (!liveIds(announced.without(suspected.get())).equals(liveIds(lastSnapshot()))) {
+            add(atMs, announced);
+        }
+    }
+
+    private static List<Integer> liveIds(MetadataSnapshot snapshot) {
+        return snapshot.aliveBrokers().stream().map(BrokerMetadata::id).toList();
+    }
+
     /** Compares a snapshot with the one before. */
-    void add(long atMs, MetadataSnapshot snapshot) {
+    void add(long atMs, MetadataSnapshot next) {
+        announced = next;
+        MetadataSnapshot snapshot = next.without(suspected.get());
         Overview now = Overview.of(snapshot, settings.get());
         List<Change> found = changesTo(snapshot, lastSnapshot(), atMs);
         // Changes are shown newest first, so this puts those of internal topics last.
         found.sort(Comparator.comparing(change -> !Topic.isInternal(change.topic())));
-        Moment moment = new Moment(
-                atMs,
-                snapshot.controllerId(),
-                snapshot.aliveBrokers().stream().map(BrokerMetadata::id).toList(),
-                now.leaderless(),
-                now.underReplicated());
+        Moment moment =
+                new Moment(atMs, snapshot.controllerId(), liveIds(snapshot), now.leaderless(), now.underReplicated());
         synchronized (this) {
             newest = now;
-            snapshot.aliveBrokers().forEach(broker -> brokers.put(broker.id(), broker));
+            next.aliveBrokers().forEach(broker -> brokers.put(broker.id(), broker));
             found.forEach(change -> addBounded(changes, change, KEPT_CHANGES));
             if (moments.isEmpty() || !moments.getLast().isSame(moment)) {
                 addBounded(moments, moment, KEPT_MOMENTS);

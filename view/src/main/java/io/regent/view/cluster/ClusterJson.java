@@ -45,8 +45,11 @@ public final class ClusterJson implements AutoCloseable {
 
     public ClusterJson(BrokerInsight broker, ClusterReadings readings) {
         this.broker = broker;
-        this.history =
-                new ClusterHistory(broker.metadata().current(), broker.topicSettings(), System::currentTimeMillis);
+        this.history = new ClusterHistory(
+                broker.metadata().current(),
+                broker.topicSettings(),
+                broker.controller()::suspected,
+                System::currentTimeMillis);
         this.gauges = new ClusterGauges(history::overview);
         this.terms = new Terms(broker.brokerId(), broker.controller());
         this.transactions = new TransactionsJson(broker.transactions(), System::currentTimeMillis);
@@ -105,8 +108,8 @@ public final class ClusterJson implements AutoCloseable {
      * @return false, and nothing written, when there is no such partition and none is remembered
      */
     public boolean writePartition(OutputStream out, String topic, int partition) throws IOException {
-        Optional<PartitionMetadata> state =
-                history.overview().snapshot().partition(new TopicPartition(topic, partition));
+        MetadataSnapshot now = history.overview().snapshot();
+        Optional<PartitionMetadata> state = now.partition(new TopicPartition(topic, partition));
         List<Change> changes = history.changesOf(topic, partition);
         if (state.isEmpty() && changes.isEmpty()) {
             return false;
@@ -115,7 +118,7 @@ public final class ClusterJson implements AutoCloseable {
             json.writeStartObject();
             json.writeStringField("topic", topic);
             if (state.isPresent()) {
-                state(json, state.get());
+                state(json, state.get(), now.isAlive(state.get().leader()), now.aliveIsr(state.get()));
             } else {
                 json.writeNumberField("partition", partition);
             }
@@ -173,7 +176,7 @@ public final class ClusterJson implements AutoCloseable {
                 "condition", (isBelowMinIsr ? Overview.Condition.UNDER_REPLICATED : row.condition()).text());
         json.writeObjectField("belowMinIsr", row.isUncertain() ? null : isBelowMinIsr);
         json.writeObjectField("minIsr", orNull(row.minIsr()));
-        state(json, row.state());
+        state(json, row.state(), row.condition() != Overview.Condition.LEADERLESS, row.inSync());
     }
 
     private static Integer orNull(OptionalInt value) {
@@ -235,21 +238,15 @@ public final class ClusterJson implements AutoCloseable {
         json.writeEndArray();
     }
 
-    private static void state(JsonGenerator json, PartitionMetadata state) throws IOException {
+    private static void state(JsonGenerator json, PartitionMetadata state, boolean isLed, List<Integer> inSync)
+            throws IOException {
         json.writeNumberField("partition", state.partition());
-        leader(json, "leader", state);
+        json.writeObjectField("leader", isLed ? state.leader() : null);
         json.writeNumberField("preferredLeader", state.replicas().getFirst());
         json.writeNumberField("leaderEpoch", state.leaderEpoch());
         ids(json, "replicas", state.replicas());
         ids(json, "isr", state.isr());
-    }
-
-    private static void leader(JsonGenerator json, String field, PartitionMetadata state) throws IOException {
-        if (state.hasLeader()) {
-            json.writeNumberField(field, state.leader());
-        } else {
-            json.writeNullField(field);
-        }
+        ids(json, "inSync", inSync);
     }
 
     static void ids(JsonGenerator json, String field, List<Integer> ids) throws IOException {
@@ -299,7 +296,7 @@ public final class ClusterJson implements AutoCloseable {
             return;
         }
         json.writeObjectFieldStart(field);
-        leader(json, "leader", state.get());
+        json.writeObjectField("leader", state.get().hasLeader() ? state.get().leader() : null);
         ids(json, "isr", state.get().isr());
         json.writeEndObject();
     }

@@ -21,7 +21,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param topics in that order
  * @param troubled the unhealthy partitions, worst first
  * @param belowMinIsr how many partitions have a leader but refuse {@code acks=all}; empty if that depends on settings that are not known
- * @param underReplicated how many have a leader and lack a replica in their ISR, including those below their minimum
+ * @param underReplicated how many have a live leader and lack a live replica in their ISR, including those below their minimum
  * @param brokers what each broker that is live or has replicas leads and stores, by id
  */
 record Overview(
@@ -47,8 +47,11 @@ record Overview(
         }
     }
 
-    /** @param minIsr as its leader applies it: at most the number of replicas. Empty if the topic's settings are not known */
-    record Row(String topic, PartitionMetadata state, Condition condition, OptionalInt minIsr) {
+    /**
+     * @param inSync the live members of its ISR
+     * @param minIsr as its leader applies it: at most the number of replicas. Empty if the topic's settings are not known
+     */
+    record Row(String topic, PartitionMetadata state, List<Integer> inSync, Condition condition, OptionalInt minIsr) {
 
         /** Whether the partition might be below its minimum, although its condition does not say so. */
         boolean isUncertain() {
@@ -83,7 +86,7 @@ record Overview(
                     loads.merge(
                             id,
                             new Load(
-                                    id == state.leader() ? 1 : 0,
+                                    id == state.leader() && snapshot.isAlive(id) ? 1 : 0,
                                     id == state.replicas().getFirst() ? 1 : 0,
                                     1),
                             Load::sum);
@@ -121,18 +124,20 @@ record Overview(
                     ? setting
                     : OptionalInt.of(
                             Math.min(setting.getAsInt(), state.replicas().size()));
-            return new Row(topic.name(), state, condition(snapshot, state, minIsr), minIsr);
+            List<Integer> inSync = snapshot.aliveIsr(state);
+            return new Row(topic.name(), state, inSync, condition(snapshot, state, inSync.size(), minIsr), minIsr);
         });
     }
 
-    private static Condition condition(MetadataSnapshot snapshot, PartitionMetadata state, OptionalInt minIsr) {
-        if (!state.hasLeader() || !snapshot.isAlive(state.leader())) {
+    private static Condition condition(
+            MetadataSnapshot snapshot, PartitionMetadata state, int inSync, OptionalInt minIsr) {
+        if (!snapshot.isAlive(state.leader())) {
             return Condition.LEADERLESS;
         }
-        if (state.isr().size() < minIsr.orElse(0)) {
+        if (inSync < minIsr.orElse(0)) {
             return Condition.BELOW_MIN_ISR;
         }
-        return state.isr().size() < state.replicas().size() ? Condition.UNDER_REPLICATED : Condition.IN_SYNC;
+        return inSync < state.replicas().size() ? Condition.UNDER_REPLICATED : Condition.IN_SYNC;
     }
 
     /** A part of a list, and how long all of it is. */

@@ -51,7 +51,7 @@ final class GroupSource implements Reading.Source<Groups> {
     static OptionalInt coordinator(MetadataSnapshot now, String group) {
         return now.topic(Topic.GROUP_METADATA_TOPIC_NAME)
                 .flatMap(offsets -> offsets.partition(Utils.abs(group.hashCode()) % offsets.partitionCount()))
-                .filter(PartitionMetadata::hasLeader)
+                .filter(state -> now.isAlive(state.leader()))
                 .map(state -> OptionalInt.of(state.leader()))
                 .orElse(OptionalInt.empty());
     }

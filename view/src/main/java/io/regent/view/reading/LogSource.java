@@ -54,7 +54,8 @@ final class LogSource implements Reading.Source<Logs> {
         Map<String, TopicRates> nextRates = new HashMap<>();
         for (TopicMetadata topic : now.topics()) {
             Map<Integer, Logs.OfPartition> partitions = leaderLogs(topic, answers);
-            TopicRates rate = rates.getOrDefault(topic.name(), TopicRates.NONE).next(topic, partitions, atMs);
+            TopicRates rate =
+                    rates.getOrDefault(topic.name(), TopicRates.NONE).next(topic, now::isAlive, partitions, atMs);
             nextRates.put(topic.name(), rate);
             topics.put(
                     topic.name(),

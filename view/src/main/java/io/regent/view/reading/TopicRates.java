@@ -5,6 +5,7 @@ import io.regent.broker.metadata.TopicMetadata;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -20,7 +21,7 @@ record TopicRates(
     /** A partition that is not reported, as while its leader changes, keeps its rate for this long, and for one reading at least. */
     static final long BRIDGED_MS = 10_000;
 
-    TopicRates next(TopicMetadata topic, Map<Integer, Logs.OfPartition> logs, long nowMs) {
+    TopicRates next(TopicMetadata topic, IntPredicate isAlive, Map<Integer, Logs.OfPartition> logs, long nowMs) {
         // A topic that was created again has other offsets.
         Map<Integer, Traffic> next = new HashMap<>(id.equals(topic.id()) ? partitions : Map.of());
         double records = 0;
@@ -34,8 +35,8 @@ record TopicRates(
             if (traffic != null && traffic.last().atMs() >= Math.min(atMs, nowMs - BRIDGED_MS)) {
                 records += traffic.recordsPerSecond();
                 bytes += traffic.bytesPerSecond();
-            } else if (state.hasLeader()) {
-                // Without a leader, nothing is written; with a silent one, anything may be.
+            } else if (isAlive.test(state.leader())) {
+                // Without a live leader, nothing is written; with a silent one, anything may be.
                 records = Double.NaN;
                 bytes = Double.NaN;
             }

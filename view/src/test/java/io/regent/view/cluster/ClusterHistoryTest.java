@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ClusterHistoryTest {
     private final FakeCluster cluster = new FakeCluster();
     private final ClusterHistory history =
-            new ClusterHistory(cluster.metadata.current(), () -> cluster.settings, () -> 0);
+            new ClusterHistory(cluster.metadata.current(), () -> cluster.settings, cluster::suspected, () -> 0);
 
     private void announce(long atMs, List<Integer> live, UpdateMetadataPartitionState... states) {
         cluster.announce(live, List.of(states));

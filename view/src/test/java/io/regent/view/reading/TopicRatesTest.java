@@ -22,6 +22,7 @@ class TopicRatesTest {
                         FakeCluster.state("orders", 1, leaderOfLast, List.of(1, 2), List.of(1, 2))));
         rates = rates.next(
                 cluster.metadata.current().topic("orders").orElseThrow(),
+                cluster.metadata.current()::isAlive,
                 Map.of(0, log(10 * second), 1, lastIsReported ? log(100 * second) : Logs.OfPartition.NOT_KNOWN),
                 second * 1_000);
         return rates.recordsPerSecond();
@@ -49,6 +50,9 @@ class TopicRatesTest {
         assertThat(rateAt(2, 1, false)).isEqualTo(110);
         assertThat(rateAt(2 + TopicRates.BRIDGED_MS / 1_000, 1, false)).isNaN();
         assertThat(rateAt(3 + TopicRates.BRIDGED_MS / 1_000, -1, false)).isEqualTo(10);
+        assertThat(rateAt(4 + TopicRates.BRIDGED_MS / 1_000, 3, false))
+                .as("with a dead leader")
+                .isEqualTo(10);
     }
 
     @Test

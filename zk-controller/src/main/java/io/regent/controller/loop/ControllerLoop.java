@@ -574,6 +574,7 @@ public final class ControllerLoop {
                 status.knownEpoch(),
                 image,
                 activeTerm == null ? 0 : activeTerm.waitingEvents(),
-                fitness.findings());
+                fitness.findings(),
+                peers.suspected());
     }
 }

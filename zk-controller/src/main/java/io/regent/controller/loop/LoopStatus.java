@@ -4,6 +4,7 @@ import io.regent.controller.fitness.Finding;
 import io.regent.metadata.ClusterImage;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * What the loop knew at the end of its last turn. Immutable; any thread may read it.
@@ -14,6 +15,7 @@ import java.util.OptionalInt;
  * @param image the cluster, on the active controller; empty on others
  * @param waitingEvents how many events wait for a decision
  * @param findings what keeps this node from serving the brokers, or could not be checked; the most serious first
+ * @param suspected the brokers that this node suspects, whether it is the controller or not
  */
 public record LoopStatus(
         boolean active,
@@ -21,12 +23,15 @@ public record LoopStatus(
         int knownEpoch,
         ClusterImage image,
         int waitingEvents,
-        List<Finding> findings) {
+        List<Finding> findings,
+        Set<Integer> suspected) {
 
-    static final LoopStatus AT_START = new LoopStatus(false, OptionalInt.empty(), 0, ClusterImage.EMPTY, 0, List.of());
+    static final LoopStatus AT_START =
+            new LoopStatus(false, OptionalInt.empty(), 0, ClusterImage.EMPTY, 0, List.of(), Set.of());
 
     /** Keeps the higher epoch, since an old observation may arrive late. */
     LoopStatus withEpoch(int epoch) {
-        return new LoopStatus(active, controllerId, Math.max(knownEpoch, epoch), image, waitingEvents, findings);
+        return new LoopStatus(
+                active, controllerId, Math.max(knownEpoch, epoch), image, waitingEvents, findings, suspected);
     }
 }

@@ -122,7 +122,7 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
         Optional<String> pinned = Optional.empty();
         if (assignment.isReassigning()) {
             pinned = Optional.of("it is being reassigned");
-        } else if (!state.hasLeader()) {
+        } else if (!image.isLive(state.leader())) {
             pinned = Optional.of("it has no leader to copy from");
         }
         return new Partition(

@@ -40,6 +40,7 @@ public record PreferredReadReplica(Optional<ReplicaSelector> selector, MetadataC
             FollowerState state = entry.getValue();
             // Outside the ISR a replica may lag forever, and the consumer with it.
             if (partition.isr().contains(entry.getKey())
+                    && metadata.current().isAlive(entry.getKey())
                     && state.endOffsetValue() >= fetchOffset
                     && state.logStartOffset() <= fetchOffset) {
                 all.add(new View(node(entry.getKey(), client), state.endOffsetValue(), nowMs - state.lastCaughtUpMs()));

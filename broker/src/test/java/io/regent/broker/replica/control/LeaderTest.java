@@ -64,6 +64,22 @@ class LeaderTest {
     }
 
     @Test
+    void anIsrMemberThatIsNotAliveCountsForWritesButNotInTheMetrics() {
+        broker.topicConfig.put("min.insync.replicas", "3");
+        Partition partition = broker.lead(1, 1, 2, 3);
+        broker.aliveBrokers(1, 2);
+        assertThat(partition.isUnderReplicated()).isTrue();
+        assertThat(partition.isUnderMinIsr()).isTrue();
+        assertThat(partition.isAtMinIsr()).isFalse();
+
+        var produced = produce(broker, -1, "a");
+        follow(broker, 2, 1);
+        assertThat(produced).isNotDone();
+        follow(broker, 3, 1);
+        assertThat(produced).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
+    }
+
+    @Test
     void acksOfAllWaitForTheIsr() {
         broker.lead(1, 1, 2, 3);
         var produced = produce(broker, -1, "a");

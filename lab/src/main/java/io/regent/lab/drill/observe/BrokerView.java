@@ -28,8 +28,9 @@ public record BrokerView(
      * @param isr the brokers in the ISR
      */
     public record PartitionView(int leader, Set<Integer> replicas, Set<Integer> isr) {
-        boolean healthy() {
-            return leader >= 0 && isr.containsAll(replicas);
+        /** A dead broker may stay in the ISR until its session ends. */
+        boolean healthy(Set<Integer> live) {
+            return leader >= 0 && isr.containsAll(replicas) && live.containsAll(replicas);
         }
     }
 
@@ -77,6 +78,6 @@ public record BrokerView(
     public boolean healthy(int count) {
         return controller.exists()
                 && partitions.size() == count
-                && partitions.values().stream().allMatch(PartitionView::healthy);
+                && partitions.values().stream().allMatch(partition -> partition.healthy(live.keySet()));
     }
 }

@@ -33,6 +33,14 @@ class BrokerViewTest {
     }
 
     @Test
+    void aPartitionWithADeadBrokerInItsIsrIsNotHealthy() {
+        BrokerView all = seen(1, Set.of(1, 2));
+        assertThat(all.healthy(1)).isTrue();
+        assertThat(new BrokerView(SOURCE, all.controller(), Map.of(1, SOURCE), all.partitions()).healthy(1))
+                .isFalse();
+    }
+
+    @Test
     void aBrokerIsInSyncWhenEveryReplicaOfItIs() {
         assertThat(seen(1, Set.of(1)).inSync(2, 1)).isFalse();
         assertThat(seen(1, Set.of(1, 2)).inSync(2, 1)).isTrue();

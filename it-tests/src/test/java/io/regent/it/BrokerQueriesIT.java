@@ -1,6 +1,5 @@
 package io.regent.it;
 
-import io.regent.metadata.LogQuestion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,14 +13,18 @@ import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -33,11 +36,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The controller's queries to brokers of Apache Kafka 3.9, Apache Kafka 3.0 and Regent. */
+/** The controller's queries to brokers of Apache Kafka 3.9, 3.0 and 2.4, and of Regent. */
 @Tag("thorough")
 class BrokerQueriesIT {
 
@@ -45,11 +48,6 @@ class BrokerQueriesIT {
     private static final int KAFKA = 2;
     private static final int OLD_KAFKA = 3;
     private static final int REGENT = 4;
-    /** The other replica of every partition. */
-    private static final int PARTNER = 5;
-
-    /** Each has the partition of its position in every topic. */
-    private static final List<Integer> QUERIED = List.of(KAFKA, OLD_KAFKA, REGENT);
 
     private static final String WRITTEN = "written";
     private static final String EMPTY = "empty";
@@ -58,10 +56,22 @@ class BrokerQueriesIT {
     private static final Term TERM = new Term(99, 1, 1);
     private static final long BROKER_EPOCH = 1;
 
-    @AutoClose
-    private static MixedCluster mixed;
+    private static final Map<String, String> SETTINGS =
+            Map.of(MIN_ISR, "2", "controlled.shutdown.retry.backoff.ms", "100");
 
-    private static ItCluster cluster;
+    /** Larger than what the controller fetches from a partition of an old broker, unless it is the first of the request. */
+    private static final String VALUE = "v".repeat(100_000);
+
+    @AutoClose
+    private MixedCluster mixed;
+
+    private ItCluster cluster;
+
+    /** Each has the partition of its position in every topic. */
+    private List<Integer> queried;
+
+    /** The other replica of every partition. */
+    private int partner;
 
     private final List<Event> answers = new CopyOnWriteArrayList<>();
 
@@ -71,24 +81,43 @@ class BrokerQueriesIT {
             new LinkSettings(TERM.controllerId(), "PLAINTEXT", 30_000, 1 << 20, Optional.empty()),
             new Connector("PLAINTEXT"));
 
-    @BeforeAll
-    static void startCluster() throws Exception {
+    @Test
+    void regentAndKafka3TellTheirStaticMinIsrAndWhereTheirLogsEnd() throws Exception {
+        queried = List.of(KAFKA, OLD_KAFKA, REGENT);
+        partner = 5;
         MixedLauncher launcher = new MixedLauncher().kafka("kafka-3.9", KAFKA).kafka("kafka-3.0", OLD_KAFKA);
-        mixed = MixedCluster.startWithController(
-                CONTROLLER, PARTNER, launcher, Map.of(MIN_ISR, "2", "controlled.shutdown.retry.backoff.ms", "100"));
+        mixed = MixedCluster.startWithController(CONTROLLER, partner, launcher, SETTINGS);
         cluster = mixed.nodes();
+        connect();
+
+        assertStaticMinIsrIsToldDespiteADynamicOne();
+        assertLeadersAndRestartedReplicasWithoutALeaderTellWhereTheirLogsEnd(true);
     }
 
     @Test
-    void brokersTellTheirStaticMinIsrDespiteADynamicOne() throws Exception {
+    void kafka24TellsItsStaticMinIsrAndWhereItsLogsEnd(@TempDir Path directory) throws Exception {
+        queried = List.of(1, 1, 1);
+        partner = 2;
+        mixed = MixedCluster.startWithController(
+                1, partner, new MixedLauncher().kafka("kafka-2.4", 1, partner), SETTINGS);
+        cluster = mixed.nodes();
+        try (ControllerNode controller = new ControllerNode(cluster, directory)) {
+            controller.start();
+            connect();
+
+            assertStaticMinIsrIsToldDespiteADynamicOne();
+            assertLeadersAndRestartedReplicasWithoutALeaderTellWhereTheirLogsEnd(false);
+        }
+    }
+
+    private void assertStaticMinIsrIsToldDespiteADynamicOne() throws Exception {
         try (Admin admin = cluster.admin()) {
             AlterConfigOp one = new AlterConfigOp(new ConfigEntry(MIN_ISR, "1"), AlterConfigOp.OpType.SET);
             admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(one)))
                     .all()
                     .get();
         }
-        connect();
-        for (int broker : QUERIED) {
+        for (int broker : queried) {
             cluster.awaitConfig(
                     ConfigResource.Type.BROKER,
                     Integer.toString(broker),
@@ -100,8 +129,9 @@ class BrokerQueriesIT {
         }
     }
 
-    @Test
-    void leadersFollowersAndRestartedReplicasWithoutALeaderTellWhereTheirLogsEnd() throws Exception {
+    /** @param hasEpochsWithoutRecords whether the brokers can report an epoch of which they have no record */
+    private void assertLeadersAndRestartedReplicasWithoutALeaderTellWhereTheirLogsEnd(boolean hasEpochsWithoutRecords)
+            throws Exception {
         for (String topic : List.of(WRITTEN, EMPTY, EMPTIED)) {
             cluster.create(ItCluster.placed(topic, replicas(true)).configs(Map.of(MIN_ISR, "1")));
         }
@@ -115,38 +145,44 @@ class BrokerQueriesIT {
         write(EMPTIED, 7);
         Map<Integer, Integer> emptiedIn = leaderEpochs(EMPTIED);
         deleteRecords(EMPTIED, 7);
-        connect();
-        awaitLogEnds(writtenIn, emptiedIn::get);
+        awaitLogEnds(writtenIn, number -> hasEpochsWithoutRecords ? emptiedIn.get(number) : -1);
 
-        QUERIED.forEach(cluster::shutDown);
-        cluster.shutDown(PARTNER);
-        QUERIED.forEach(cluster::startBroker);
-        cluster.awaitServing(KAFKA, OLD_KAFKA, REGENT);
+        Set.copyOf(queried).forEach(cluster::shutDown);
+        cluster.shutDown(partner);
+        Set.copyOf(queried).forEach(cluster::startBroker);
+        cluster.awaitServing(queried.toArray(Integer[]::new));
         cluster.awaitMetadata(
                 "no leaders",
                 WRITTEN,
-                partitions -> partitions.size() == QUERIED.size()
+                partitions -> partitions.size() == queried.size()
                         && partitions.stream().allMatch(partition -> partition.leaderId.isEmpty()));
 
         // A log that is opened forgets the epochs without records.
         awaitLogEnds(writtenIn, number -> -1);
-        cluster.startBroker(PARTNER);
-        cluster.awaitServing(PARTNER);
     }
 
     private void awaitLogEnds(Map<Integer, Integer> writtenIn, IntUnaryOperator emptiedIn) {
+        awaitEnds(WRITTEN, LogQuestion.NO_LIMIT, number -> new LogEnd(writtenIn.get(number), 15));
+        awaitEnds(WRITTEN, 11, number -> new LogEnd(writtenIn.get(number), 11));
+        awaitEnds(WRITTEN, 10, number -> new LogEnd(0, 10));
+        awaitEnds(EMPTY, LogQuestion.NO_LIMIT, number -> new LogEnd(-1, 0));
+        awaitEnds(EMPTIED, LogQuestion.NO_LIMIT, number -> new LogEnd(emptiedIn.applyAsInt(number), 7));
+        awaitEnds(EMPTIED, 3, number -> new LogEnd(-1, 3));
+    }
+
+    /** Asks each broker once, about all its partitions of the topic. */
+    private void awaitEnds(String topic, long limit, IntFunction<LogEnd> ofPartition) {
         answers.clear();
         Map<PartitionId, LogEnd> expected = new HashMap<>();
-        for (int number = 0; number < QUERIED.size(); number++) {
-            Map<PartitionId, LogEnd> ends = Map.of(
-                    new PartitionId(WRITTEN, number), new LogEnd(writtenIn.get(number), 15),
-                    new PartitionId(EMPTY, number), new LogEnd(-1, 0),
-                    new PartitionId(EMPTIED, number), new LogEnd(emptiedIn.applyAsInt(number), 7));
-            expected.putAll(ends);
-            SortedMap<PartitionId, LogQuestion> atMost = new TreeMap<>();
-            ends.keySet().forEach(partition -> atMost.put(partition, new LogQuestion(100, LogQuestion.NO_LIMIT)));
-            link.query(TERM, new BrokerQuery.LogEnds(QUERIED.get(number), BROKER_EPOCH, 1, atMost));
+        Map<Integer, SortedMap<PartitionId, LogQuestion>> questions = new HashMap<>();
+        for (int number = 0; number < queried.size(); number++) {
+            PartitionId partition = new PartitionId(topic, number);
+            expected.put(partition, ofPartition.apply(number));
+            questions
+                    .computeIfAbsent(queried.get(number), broker -> new TreeMap<>())
+                    .put(partition, new LogQuestion(100, limit));
         }
+        questions.forEach((broker, asked) -> link.query(TERM, new BrokerQuery.LogEnds(broker, BROKER_EPOCH, 1, asked)));
         await().atMost(ItCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(logEnds()).isEqualTo(expected));
     }
@@ -165,49 +201,49 @@ class BrokerQueriesIT {
             }
         });
         link.setLiveBrokers(
-                TERM, QUERIED.stream().map(BrokerQueriesIT::registration).toList());
+                TERM, queried.stream().distinct().map(this::registration).toList());
     }
 
-    private static BrokerRegistration registration(int broker) {
+    private BrokerRegistration registration(int broker) {
         Endpoint at = new Endpoint("PLAINTEXT", "PLAINTEXT", "localhost", mixed.portOf(broker));
         return new BrokerRegistration(broker, BROKER_EPOCH, List.of(at), Optional.empty(), -1, Map.of(), 0, 5);
     }
 
-    private static List<List<Integer>> replicas(boolean queriedLead) {
-        return QUERIED.stream()
-                .map(broker -> queriedLead ? List.of(broker, PARTNER) : List.of(PARTNER, broker))
+    private List<List<Integer>> replicas(boolean queriedLead) {
+        return queried.stream()
+                .map(broker -> queriedLead ? List.of(broker, partner) : List.of(partner, broker))
                 .toList();
     }
 
-    private static void moveLeaders(String topic, boolean toQueried) throws Exception {
+    private void moveLeaders(String topic, boolean toQueried) throws Exception {
         cluster.reassign(topic, replicas(toQueried));
         cluster.awaitReassigned(topic, replicas(toQueried));
         cluster.electPreferredLeaders(topic);
         cluster.awaitIsr(topic, 2);
     }
 
-    private static Map<Integer, Integer> leaderEpochs(String topic) {
+    private Map<Integer, Integer> leaderEpochs(String topic) {
         Map<Integer, Integer> epochs = new HashMap<>();
         cluster.awaitMetadata("the partner leads", topic, partitions -> {
             partitions.forEach(each -> epochs.merge(each.partition(), each.leaderEpoch.orElseThrow(), Math::max));
-            return partitions.stream().allMatch(each -> each.leaderId.equals(Optional.of(PARTNER)));
+            return partitions.stream().allMatch(each -> each.leaderId.equals(Optional.of(partner)));
         });
         return epochs;
     }
 
-    private static void write(String topic, int records) throws Exception {
+    private void write(String topic, int records) throws Exception {
         Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "all");
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            for (int i = 0; i < records * QUERIED.size(); i++) {
-                producer.send(new ProducerRecord<>(topic, i % QUERIED.size(), "key", "value"))
+            for (int i = 0; i < records * queried.size(); i++) {
+                producer.send(new ProducerRecord<>(topic, i % queried.size(), "key", VALUE))
                         .get();
             }
         }
     }
 
-    private static void deleteRecords(String topic, long before) throws Exception {
+    private void deleteRecords(String topic, long before) throws Exception {
         Map<TopicPartition, RecordsToDelete> all = new HashMap<>();
-        for (int number = 0; number < QUERIED.size(); number++) {
+        for (int number = 0; number < queried.size(); number++) {
             all.put(new TopicPartition(topic, number), RecordsToDelete.beforeOffset(before));
         }
         try (Admin admin = cluster.admin()) {

@@ -7,7 +7,7 @@ package io.regent.metadata;
  * @param offset the log end offset
  */
 public record LogEnd(int epoch, long offset) {
-    /** The broker does not let the controller read the topic, or its records have a format without epochs. */
+    /** The broker does not let the controller read the topic. */
     public static final int EPOCH_NOT_REPORTED = -2;
 
     /** The broker does not let the controller describe the topic, so nothing is known of its log. */

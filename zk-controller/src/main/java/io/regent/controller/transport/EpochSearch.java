@@ -5,16 +5,16 @@ import io.regent.metadata.LogEnd;
 /**
  * Finds the leader epoch of a log's last record by bisection, from where the broker says that epochs end. The last epoch that a log
  * knows may have no records: a leader notes its epoch before the first write. If all records were deleted, the search finds that last
- * epoch. Immutable.
+ * epoch. The search works as well for the part of a log below an offset. Immutable.
  *
- * @param endOffset the log end offset
+ * @param endOffset where the log ends, or the part of it that is searched
  * @param low the epoch is at least this
  * @param high the epoch is at most this
  * @param hasRecords false once the broker has said that the log starts at its end
  */
 record EpochSearch(long endOffset, int low, int high, boolean hasRecords) {
 
-    private static final int NO_EPOCH = -1;
+    static final int NO_EPOCH = -1;
 
     /** @param leaderEpoch no log has a higher one */
     static EpochSearch of(long endOffset, int leaderEpoch) {

@@ -3,42 +3,38 @@ package io.regent.controller.transport;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * Reads where a broker's logs end, with requests that any replica serves and that transfer no records. ListOffsets with the debugging
- * replica id returns the log end offset. A consumer's Fetch beyond the end returns where its last fetched epoch ends (KIP-595), which
- * drives an {@link EpochSearch}. Used once, on the connection's event loop.
+ * Reads where a broker's logs end, with requests that any replica serves. ListOffsets with the debugging replica id returns the log
+ * end offset. A consumer's Fetch beyond the end returns where its last fetched epoch ends (KIP-595), which drives an {@link EpochSearch}
+ * and transfers no records. Brokers before Kafka 2.7 need the {@link LastBatchReader} instead. Used once, on the connection's event loop.
  */
 final class LogEndReader {
-
-    private static final short LIST_OFFSETS_LOWEST = 1;
 
     /** The only version that has both diverging epochs and topic names. */
     private static final short FETCH_VERSION = 12;
 
     private final BrokerConnection connection;
     private final SortedMap<PartitionId, EpochSearch> searches = new TreeMap<>();
+    /** The partitions whose logs continue beyond the limit of their question. */
+    private final Set<PartitionId> limited = new HashSet<>();
+
+    private final SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
 
     LogEndReader(BrokerConnection connection) {
         this.connection = connection;
@@ -46,106 +42,83 @@ final class LogEndReader {
 
     /** See {@link BrokerConnection#logEnds}. */
     CompletableFuture<SortedMap<PartitionId, LogEnd>> read(SortedMap<PartitionId, LogQuestion> questions) {
-        return endOffsets(questions.keySet())
+        return LogRequests.endOffsets(connection, questions.keySet())
                 .thenCompose(offsets -> {
                     questions.forEach((partition, question) -> {
                         if (offsets.containsKey(partition)) {
-                            searches.put(
-                                    partition,
-                                    EpochSearch.of(
-                                            Math.min(offsets.get(partition), question.limit()),
-                                            question.leaderEpoch()));
+                            begin(partition, question, offsets.get(partition));
                         }
                     });
-                    return search();
+                    return connection.version(ApiKeys.FETCH, FETCH_VERSION).isPresent() ? search() : readLastBatches();
                 })
-                .thenCompose(done -> endOffsets(searches.keySet()))
-                .thenApply(this::results);
+                .thenCompose(done -> dropTruncated());
     }
 
-    /** Leaves out logs that were truncated during the search. */
-    private SortedMap<PartitionId, LogEnd> results(Map<PartitionId, Long> offsetsNow) {
-        SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
-        searches.forEach((partition, search) -> {
-            if (!search.hasFailed() && offsetsNow.getOrDefault(partition, -1L) >= search.endOffset()) {
-                ends.put(partition, search.result());
-            }
-        });
-        return ends;
-    }
-
-    private CompletableFuture<Map<PartitionId, Long>> endOffsets(Collection<PartitionId> partitions) {
-        Optional<Short> version = connection.version(ApiKeys.LIST_OFFSETS, LIST_OFFSETS_LOWEST);
-        if (partitions.isEmpty() || version.isEmpty()) {
-            return CompletableFuture.completedFuture(Map.of());
+    private void begin(PartitionId partition, LogQuestion question, LogEnd whole) {
+        if (whole.equals(LogEnd.DENIED)) {
+            ends.put(partition, LogEnd.DENIED);
+            return;
         }
-        Map<String, ListOffsetsTopic> topics = new TreeMap<>();
-        for (PartitionId partition : partitions) {
-            topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
-                    .partitions()
-                    .add(new ListOffsetsPartition()
-                            .setPartitionIndex(partition.partition())
-                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+        if (question.limit() < whole.offset()) {
+            limited.add(partition);
         }
-        ListOffsetsRequestData request = new ListOffsetsRequestData()
-                .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)
-                .setTopics(new ArrayList<>(topics.values()));
-        return connection
-                .send(Body.of(request, version.get()))
-                .thenApply(response -> offsetsIn(response.as(ListOffsetsResponse.class)));
+        advance(partition, EpochSearch.of(Math.min(whole.offset(), question.limit()), question.leaderEpoch()));
     }
 
-    private static Map<PartitionId, Long> offsetsIn(ListOffsetsResponse response) {
-        Map<PartitionId, Long> offsets = new HashMap<>();
-        for (var topic : response.topics()) {
-            for (var partition : topic.partitions()) {
-                if (partition.errorCode() == Errors.NONE.code() && partition.offset() >= 0) {
-                    offsets.put(new PartitionId(topic.name(), partition.partitionIndex()), partition.offset());
+    private void advance(PartitionId partition, EpochSearch search) {
+        if (!search.hasRecords() && limited.contains(partition)) {
+            // The records below the limit are deleted. The epochs that the log knows are those of later records.
+            ends.put(partition, new LogEnd(EpochSearch.NO_EPOCH, search.endOffset()));
+        } else if (search.isOpen()) {
+            searches.put(partition, search);
+        } else if (!search.hasFailed()) {
+            ends.put(partition, search.result());
+        }
+    }
+
+    /** Leaves out logs that were truncated while their epochs were read. */
+    private CompletableFuture<SortedMap<PartitionId, LogEnd>> dropTruncated() {
+        List<PartitionId> reported = ends.keySet().stream()
+                .filter(partition -> !ends.get(partition).equals(LogEnd.DENIED))
+                .toList();
+        return LogRequests.endOffsets(connection, reported).thenApply(now -> {
+            for (PartitionId partition : reported) {
+                if (!now.containsKey(partition)
+                        || now.get(partition).offset() < ends.get(partition).offset()) {
+                    ends.remove(partition);
                 }
             }
-        }
-        return offsets;
+            return ends;
+        });
+    }
+
+    private CompletableFuture<Void> readLastBatches() {
+        Map<PartitionId, Long> endOffsets = new HashMap<>();
+        searches.forEach((partition, search) -> endOffsets.put(partition, search.endOffset()));
+        return new LastBatchReader(connection, endOffsets).read().thenAccept(ends::putAll);
     }
 
     /** Each Fetch halves all open searches, so there are about as many as the highest leader epoch has bits. */
     private CompletableFuture<Void> search() {
-        if (connection.version(ApiKeys.FETCH, FETCH_VERSION).isEmpty()) {
-            searches.replaceAll((partition, search) -> search.refused());
-        }
-        List<PartitionId> open = searches.keySet().stream()
-                .filter(partition -> searches.get(partition).isOpen())
-                .toList();
-        if (open.isEmpty()) {
+        if (searches.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return connection.send(Body.of(probes(open), FETCH_VERSION)).thenCompose(response -> {
-            Map<PartitionId, FetchResponseData.PartitionData> results = new HashMap<>();
-            for (var topic : response.as(FetchResponse.class).data().responses()) {
-                topic.partitions()
-                        .forEach(each -> results.put(new PartitionId(topic.topic(), each.partitionIndex()), each));
-            }
-            for (PartitionId partition : open) {
-                searches.compute(
-                        partition,
-                        (same, search) -> Optional.ofNullable(results.get(partition))
-                                .flatMap(result -> narrowed(search, result))
-                                .orElse(null));
-            }
-            return search();
-        });
-    }
-
-    private FetchRequestData probes(List<PartitionId> partitions) {
-        Map<String, FetchTopic> topics = new TreeMap<>();
-        for (PartitionId partition : partitions) {
-            topics.computeIfAbsent(partition.topic(), name -> new FetchTopic().setTopic(name))
-                    .partitions()
-                    .add(new FetchPartition()
-                            .setPartition(partition.partition())
-                            .setFetchOffset(Long.MAX_VALUE)
-                            .setLastFetchedEpoch(searches.get(partition).probe()));
-        }
-        return new FetchRequestData().setTopics(new ArrayList<>(topics.values()));
+        SortedMap<PartitionId, EpochSearch> open = new TreeMap<>(searches);
+        searches.clear();
+        return LogRequests.fetch(
+                        connection,
+                        new FetchRequestData(),
+                        FETCH_VERSION,
+                        open.keySet(),
+                        partition -> new FetchPartition()
+                                .setFetchOffset(Long.MAX_VALUE)
+                                .setLastFetchedEpoch(open.get(partition).probe()))
+                .thenCompose(results -> {
+                    open.forEach((partition, search) -> Optional.ofNullable(results.get(partition))
+                            .flatMap(result -> narrowed(search, result))
+                            .ifPresent(next -> advance(partition, next)));
+                    return search();
+                });
     }
 
     /** Empty if the broker cannot report it now. */

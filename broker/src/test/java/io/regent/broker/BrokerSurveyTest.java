@@ -1,16 +1,24 @@
 package io.regent.broker;
 
+import static io.regent.controller.fitness.Right.DESCRIBE_CLUSTER;
+import static io.regent.controller.fitness.Right.DESCRIBE_TOPICS;
+import static io.regent.controller.fitness.Right.READ_TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.FakeAuthorizer.Right;
 import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.fitness.BrokerSurvey.Permission;
 import io.regent.controller.fitness.Fitness;
+import io.regent.controller.transport.BrokerConnection;
+import io.regent.controller.transport.BrokerTransport;
 import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.transport.NettyTransport;
+import io.regent.controller.transport.RightsProbe;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.KnownBrokers;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -70,7 +78,7 @@ class BrokerSurveyTest {
         assertThat(survey.apis()).containsKey(ApiKeys.LEADER_AND_ISR);
         assertThat(survey.protocolVersion()).isPresent();
         assertThat(survey.controllerListener()).contains("PLAINTEXT");
-        assertThat(Fitness.of(new Fitness.Node(NODE, true, true, List.of(listener)), List.of(survey)))
+        assertThat(Fitness.of(new Fitness.Node(NODE, true, true, List.of(listener), Optional.empty()), List.of(survey)))
                 .isEmpty();
     }
 
@@ -87,6 +95,55 @@ class BrokerSurveyTest {
         BrokerSurvey denied = survey(listener).join();
         assertThat(denied.clusterAction()).isEqualTo(Permission.DENIED);
         assertThat(denied.settings()).isNotEmpty();
+    }
+
+    @Test
+    void aDeniedMinIsrIsUnknown() {
+        FakeAuthorizer.grant(Set.of(new Right(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER)));
+        assertThat(minIsr()).isEqualTo(KnownBrokers.UNKNOWN_MIN_ISR);
+
+        FakeAuthorizer.grantAll();
+        assertThat(minIsr()).isEqualTo(1);
+    }
+
+    @Test
+    void aProbeFindsEachRightThatTheControllersQueriesLack() {
+        FakeAuthorizer.grant(Set.of(new Right(AclOperation.DESCRIBE, ResourceType.TOPIC)));
+        assertThat(probe()).isEqualTo(Map.of(READ_TOPICS, Set.of("orders"), DESCRIBE_CLUSTER, Set.of()));
+
+        FakeAuthorizer.grant(Set.of(
+                new Right(AclOperation.READ, ResourceType.TOPIC),
+                new Right(AclOperation.DESCRIBE, ResourceType.CLUSTER)));
+        assertThat(probe()).isEqualTo(Map.of(DESCRIBE_TOPICS, Set.of("orders")));
+
+        FakeAuthorizer.grantAll();
+        assertThat(probe()).isEmpty();
+    }
+
+    private Map<?, ?> probe() {
+        return RightsProbe.run(transport.nextLoop(), 1, listener, List.of("orders"))
+                .orTimeout(1, TimeUnit.MINUTES)
+                .join();
+    }
+
+    private int minIsr() {
+        BrokerTransport.EventLoop loop = transport.nextLoop();
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        BrokerConnection.Listener untilReady = new BrokerConnection.Listener() {
+            @Override
+            public void ready() {
+                ready.complete(null);
+            }
+
+            @Override
+            public void closed(String reason) {
+                ready.completeExceptionally(new IOException(reason));
+            }
+        };
+        return CompletableFuture.supplyAsync(() -> loop.connect(1, listener, untilReady), loop)
+                .thenCompose(connection -> ready.thenComposeAsync(done -> connection.minIsr(1), loop))
+                .orTimeout(1, TimeUnit.MINUTES)
+                .join();
     }
 
     @Test

@@ -10,7 +10,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
 /**
  * How this node connects to brokers: a listener, its security protocol, and the stores and the login for it. A node has one for
@@ -22,18 +24,25 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
     private final Optional<SaslClients> logins;
 
     private final Optional<TlsContext> tls;
+    private final Optional<String> principal;
 
     private OutgoingSecurity(
-            ListenerName listener, SecurityProtocol protocol, Optional<TlsContext> tls, Optional<SaslClients> logins) {
+            ListenerName listener,
+            SecurityProtocol protocol,
+            Optional<TlsContext> tls,
+            Optional<SaslClients> logins,
+            Optional<String> principal) {
         this.listener = listener;
         this.protocol = protocol;
 
         this.tls = tls;
         this.logins = logins;
+        this.principal = principal;
     }
 
     public static OutgoingSecurity plaintext(ListenerName listener) {
-        return new OutgoingSecurity(listener, SecurityProtocol.PLAINTEXT, Optional.empty(), Optional.empty());
+        return new OutgoingSecurity(
+                listener, SecurityProtocol.PLAINTEXT, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** As {@link #of(BrokerConfig, ListenerName)}, for the inter-broker listener. */
@@ -49,7 +58,12 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
     public static OutgoingSecurity of(BrokerConfig config, ListenerName listener) {
         SecurityProtocol protocol = config.listenerConfig().protocols().get(listener);
         if (protocol == SecurityProtocol.PLAINTEXT) {
-            return plaintext(listener);
+            return new OutgoingSecurity(
+                    listener,
+                    protocol,
+                    Optional.empty(),
+                    Optional.empty(),
+                    principal(config, listener, Optional.of(KafkaPrincipal.ANONYMOUS.getName())));
         }
         String mechanism = config.getString(BrokerSecurityConfigs.SASL_MECHANISM_INTER_BROKER_PROTOCOL_CONFIG);
 
@@ -59,7 +73,20 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
         Optional<SaslClients> logins = protocol == SecurityProtocol.SSL
                 ? Optional.empty()
                 : Optional.of(new SaslClients(config, listener, mechanism));
-        return new OutgoingSecurity(listener, protocol, tls, logins);
+        return new OutgoingSecurity(
+                listener, protocol, tls, logins, principal(config, listener, logins.flatMap(SaslClients::user)));
+    }
+
+    /** Assumes that the brokers build principals as this node does. A builder of the operator's may make anything of the user. */
+    private static Optional<String> principal(BrokerConfig config, ListenerName listener, Optional<String> user) {
+        Object builder = ListenerValues.of(config, listener).get(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG);
+        return user.filter(name -> builder == null || builder.equals(DefaultKafkaPrincipalBuilder.class))
+                .map(name -> new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name).toString());
+    }
+
+    @Override
+    public Optional<String> principal() {
+        return principal;
     }
 
     public ListenerName listener() {

@@ -33,6 +33,7 @@ import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.controller.zk.store.ClusterReader;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ConfigZnode;
@@ -50,6 +51,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.network.ListenerName;
@@ -202,6 +204,7 @@ final class Check {
         loaded.ifPresent(cluster -> findings.addAll(DataChecks.underWay(
                 cluster.image(), StartupCalls.await(new OperationZnodes(session).throttlesOfOpenPlan()))));
         if (config.hasControllerRole()) {
+            loaded.ifPresent(cluster -> checkRights(cluster.image(), surveys.values()));
             loaded.ifPresent(cluster -> previewTakeover(cluster, surveys.values()));
         }
         return new Observation(
@@ -252,24 +255,18 @@ final class Check {
     private Map<Integer, BrokerSurvey> survey(List<BrokerRegistration> brokers, ListenerName listener) {
         progress.accept("Asking " + brokers.size() + " brokers on listener " + listener.value());
         Map<Integer, BrokerSurvey> surveys = new TreeMap<>();
-        LinkSettings link = LocalControllerNode.linkSettings(config, nodeId, Optional.empty());
-        try (OutgoingSecurity security = OutgoingSecurity.of(current, listener);
-                NettyTransport transport =
-                        new NettyTransport(link, new Connector(listener.value(), HostResolver.SYSTEM, security))) {
+        askBrokers(listener, (connector, transport) -> {
             brokers.stream().map(transport::survey).toList().stream()
                     .map(CompletableFuture::join)
                     .forEach(survey -> surveys.put(survey.id(), survey));
-        } catch (KafkaException | IllegalArgumentException e) {
-            findings.addAll(NodeChecks.invalid(e));
-            findings.add(Findings.notChecked(OF_BROKERS, "this node's stores or login cannot be used"));
-            return Map.of();
-        }
-        Fitness.Node node = new Fitness.Node(
-                nodeId,
-                config.hasBrokerRole(),
-                config.hasControllerRole(),
-                BrokerIdentity.endpoints(current.advertisedListeners(), name -> 0));
-        findings.addAll(Fitness.of(node, surveys.values()));
+            Fitness.Node node = new Fitness.Node(
+                    nodeId,
+                    config.hasBrokerRole(),
+                    config.hasControllerRole(),
+                    BrokerIdentity.endpoints(current.advertisedListeners(), name -> 0),
+                    connector.principal());
+            findings.addAll(Fitness.of(node, surveys.values()));
+        });
         List<Integer> failed = surveys.values().stream()
                 .filter(survey -> survey.failure().isPresent())
                 .map(BrokerSurvey::id)
@@ -279,6 +276,33 @@ final class Check {
                     "the versions, rights and settings of brokers " + failed, "they could not be asked"));
         }
         return surveys;
+    }
+
+    private void checkRights(ClusterImage image, Collection<BrokerSurvey> surveys) {
+        List<BrokerRegistration> brokers = surveys.stream()
+                .filter(BrokerSurvey::responded)
+                .map(BrokerSurvey::broker)
+                .toList();
+        if (!brokers.isEmpty()) {
+            progress.accept("Checking this node's rights on the topics");
+            askBrokers(
+                    current.controllerListenerName(),
+                    (connector, transport) -> findings.addAll(RightsChecks.of(brokers, image, connector, transport)));
+        }
+    }
+
+    /** Runs the questions with this node's stores and login for the listener. If those cannot be used, that is a finding. */
+    private void askBrokers(ListenerName listener, BiConsumer<Connector, NettyTransport> questions) {
+        LinkSettings link = LocalControllerNode.linkSettings(config, nodeId, Optional.empty());
+        try (OutgoingSecurity security = OutgoingSecurity.of(current, listener)) {
+            Connector connector = new Connector(listener.value(), HostResolver.SYSTEM, security);
+            try (NettyTransport transport = new NettyTransport(link, connector)) {
+                questions.accept(connector, transport);
+            }
+        } catch (KafkaException | IllegalArgumentException e) {
+            findings.addAll(NodeChecks.invalid(e));
+            findings.add(Findings.notChecked(OF_BROKERS, "this node's stores or login cannot be used"));
+        }
     }
 
     private Optional<StoreEvent.Loaded> load(ClusterReader reader, Term term) {

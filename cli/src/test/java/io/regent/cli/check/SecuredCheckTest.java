@@ -83,6 +83,15 @@ class SecuredCheckTest {
     }
 
     @Test
+    void eachMissingRightIsNamedWithThePrincipalAndItsConsequence() throws Exception {
+        Result result = cluster.check(LOGIN + "=" + login("alice", "alice-secret"));
+
+        assertThat(result.about("not-authorized")).contains("User:alice", "CLUSTER_ACTION");
+        assertThat(result.about("settings-unknown")).contains("User:alice", "DESCRIBE_CONFIGS", "stays in the ISR");
+        assertThat(result.about("right-missing")).contains("User:alice", "DESCRIBE on the cluster", "fill a disk");
+    }
+
+    @Test
     void aMissingStoreIsAnErrorThatPreventsTheSurvey() throws Exception {
         assertThat(codes("ssl.keystore.location=" + security.authorityFile() + ".missing"))
                 .contains("ERROR certificate-problem", "UNKNOWN not-checked");

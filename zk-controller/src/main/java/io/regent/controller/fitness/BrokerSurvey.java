@@ -82,6 +82,11 @@ public record BrokerSurvey(
         return failure.filter(found -> found.cause() == cause).isPresent();
     }
 
+    /** Whether the broker lacks this node's listener, or rejects its certificate or login. */
+    public boolean refusesConnections() {
+        return failure.isPresent() && !failedBy(Cause.UNREACHABLE);
+    }
+
     /** Whether the broker is known to lack this version of the request, and all later ones. */
     public boolean lacks(ApiKeys key, int version) {
         return !apis.isEmpty() && (!apis.containsKey(key) || apis.get(key).max() < version);

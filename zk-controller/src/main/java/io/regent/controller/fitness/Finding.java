@@ -7,7 +7,7 @@ import java.util.Optional;
  * One result of checking a node against its cluster. Immutable.
  *
  * @param code stable, for scripts: lower case with hyphens, such as {@code listener-missing}
- * @param message one sentence that says what was found and what follows from it
+ * @param message says what was found and what follows from it
  * @param key the configuration key concerned
  * @param nodes the ids of the nodes concerned, in ascending order
  * @param remedy one sentence; empty only for {@link Level#INFO}

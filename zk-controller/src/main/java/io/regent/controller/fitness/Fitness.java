@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Judges from the surveys of the brokers whether a node can serve them. A running node and {@code regent check} both use it. */
@@ -39,19 +40,25 @@ public final class Fitness {
 
     private static final int LIST_OFFSETS_OF_3_0 = 7;
 
-    /** Errors that another controller may well not have, even if they concern one broker. */
-    private static final Set<String> DISQUALIFYING =
-            Set.of(KRAFT_MIGRATION, BROKER_TOO_OLD, PROTOCOL_TOO_OLD, NOT_AUTHORIZED, LISTENER_MISSING);
+    /** Errors about what Regent does not support. A controller of Apache Kafka serves such a broker, and all others too. */
+    private static final Set<String> UNSUPPORTED = Set.of(KRAFT_MIGRATION, BROKER_TOO_OLD, PROTOCOL_TOO_OLD);
 
-    /** Errors that are more likely the broker's fault than this node's, unless they concern most brokers. */
-    private static final Set<String> DISQUALIFYING_IF_MOST = Set.of(BROKER_LISTENER_MISSING, TLS_FAILED, LOGIN_FAILED);
+    /** Errors that say that this node and a broker do not match, but not which of them is misconfigured. */
+    private static final Set<String> MISMATCHES =
+            Set.of(NOT_AUTHORIZED, LISTENER_MISSING, BROKER_LISTENER_MISSING, TLS_FAILED, LOGIN_FAILED);
 
     /**
      * The node that is judged.
      *
      * @param listeners its advertised listeners; empty if unknown
+     * @param principal as which the brokers know it; empty if unknown
      */
-    public record Node(int id, boolean hasBrokerRole, boolean hasControllerRole, List<Endpoint> listeners) {
+    public record Node(
+            int id,
+            boolean hasBrokerRole,
+            boolean hasControllerRole,
+            List<Endpoint> listeners,
+            Optional<String> principal) {
         public Node {
             listeners = List.copyOf(listeners);
         }
@@ -88,15 +95,28 @@ public final class Fitness {
     }
 
     /**
-     * Whether the finding is a reason to give up {@code /controller}, and to let others go first when it is vacant. Any error is a
+     * The finding for which the node should give up {@code /controller}, and let others go first when it is vacant. Any error is a
      * reason not to take it from a working controller.
      *
-     * @param brokers how many are registered
+     * <p>A mismatch is this node's fault if it concerns its own broker, or more than half of the brokers. Otherwise it is more likely the
+     * fault of those brokers, and giving way would hand {@code /controller} to one of them.
+     *
+     * @param brokers how many are registered, this node's own included
      */
-    public static boolean disqualifies(Finding finding, int brokers) {
-        return DISQUALIFYING.contains(finding.code())
-                || (DISQUALIFYING_IF_MOST.contains(finding.code())
-                        && 2 * finding.nodes().size() > brokers);
+    public static Optional<Finding> disqualification(int nodeId, List<Finding> findings, int brokers) {
+        List<Finding> mismatches = findings.stream()
+                .filter(finding -> MISMATCHES.contains(finding.code()))
+                .toList();
+        long mismatched = mismatches.stream()
+                .flatMap(finding -> finding.nodes().stream())
+                .distinct()
+                .count();
+        return Stream.concat(
+                        findings.stream().filter(finding -> UNSUPPORTED.contains(finding.code())),
+                        mismatches.stream()
+                                .filter(finding -> 2 * mismatched > brokers
+                                        || finding.nodes().contains(nodeId)))
+                .findFirst();
     }
 
     private void checkMigration() {
@@ -185,7 +205,7 @@ public final class Fitness {
                 found -> "This node is denied CLUSTER_ACTION by " + names(found)
                         + ", so its requests as a controller or follower are refused.",
                 Optional.of("super.users"),
-                "Add this node's principal to the brokers' super.users, or allow it CLUSTER_ACTION on the cluster.");
+                Right.remedy("CLUSTER_ACTION on the cluster", node.principal()));
         add(
                 RIGHTS_UNKNOWN,
                 Level.UNKNOWN,
@@ -235,9 +255,10 @@ public final class Fitness {
                 Level.UNKNOWN,
                 survey -> survey.responded() && survey.settings().isEmpty(),
                 found -> "This node may not read the settings of " + names(found)
-                        + ", so the protocol version, the controller's listener and a migration to KRaft are unchecked.",
+                        + ", so the protocol version, the controller's listener and a migration to KRaft are unchecked."
+                        + (node.hasControllerRole() ? " " + Right.DESCRIBE_CONFIGS.consequence() : ""),
                 Optional.empty(),
-                "Allow this node's principal DESCRIBE_CONFIGS on the cluster.");
+                Right.DESCRIBE_CONFIGS.remedy(node.principal()));
     }
 
     private void addFailure(String code, Level level, Cause cause, String start, Optional<String> key, String remedy) {

@@ -55,6 +55,7 @@ public final class BrokerChannels implements BrokerLink {
     private final Connector connector;
     private final BrokerTransport transport;
     private final DiskQueries diskQueries;
+    private final Denials denials;
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.controller", "ControllerChannelManager");
     private final Map<Integer, BrokerChannel> channels = new ConcurrentHashMap<>();
 
@@ -81,6 +82,7 @@ public final class BrokerChannels implements BrokerLink {
         this.connector = connector;
         this.transport = transport;
         this.diskQueries = new DiskQueries(transport.nextLoop());
+        this.denials = new Denials(connector.principal(), LOG::warn);
         metrics.newGauge(
                 TOTAL_QUEUE_SIZE,
                 () -> channels.values().stream()
@@ -97,12 +99,17 @@ public final class BrokerChannels implements BrokerLink {
 
     @Override
     public void start(Consumer<LinkEvent> newListener) {
-        listener = newListener;
+        listener = event -> {
+            denials.inspect(event);
+            newListener.accept(event);
+        };
     }
 
     @Override
     public void nodesObserved(Collection<BrokerRegistration> nodes, boolean mayBecomeController) {
-        connector.obstacles().retain(nodes.stream().map(BrokerRegistration::id).collect(Collectors.toSet()));
+        Set<Integer> ids = nodes.stream().map(BrokerRegistration::id).collect(Collectors.toSet());
+        connector.obstacles().retain(ids);
+        denials.retain(ids);
         if (mayBecomeController) {
             transport.prepare(nodes);
         }
@@ -194,9 +201,18 @@ public final class BrokerChannels implements BrokerLink {
     @Override
     public CompletableFuture<BrokerDisks> disks(BrokerRegistration broker, Optional<List<PartitionId>> partitions) {
         return endpoint(broker)
-                .map(at -> diskQueries.query(broker.id(), at, partitions))
+                .map(at -> diskQueries.query(broker.id(), at, partitions).whenComplete((disks, failure) -> {
+                    if (failure != null) {
+                        denials.diskQueryFailed(broker.id(), failure);
+                    }
+                }))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new IOException("broker " + broker.id() + " has no usable listener")));
+    }
+
+    @Override
+    public Optional<String> principal() {
+        return connector.principal();
     }
 
     @Override

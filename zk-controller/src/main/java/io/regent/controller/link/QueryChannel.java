@@ -8,6 +8,7 @@ import io.regent.controller.transport.BrokerConnection;
 import io.regent.controller.transport.BrokerTransport;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
@@ -32,6 +33,9 @@ final class QueryChannel {
 
     /** The most partitions in one request, so that it keeps neither the broker nor the event loop from other work for long. */
     static final int MAX_PARTITIONS = 2_000;
+
+    /** How soon settings that were denied are asked for again, so that a right that is granted later takes effect. */
+    private static final long DENIED_SETTINGS_RETRY_MS = 60_000;
 
     private record Queried(long number, LogQuestion question) {}
 
@@ -58,6 +62,7 @@ final class QueryChannel {
 
     private boolean awaitsReconnect;
     private boolean awaitsRetry;
+    private boolean awaitsSettingsRetry;
     private long retries;
     private long reconnects;
 
@@ -133,7 +138,20 @@ final class QueryChannel {
             for (int i = 0; i < queries; i++) {
                 publish(new Event.SettingsReceived(brokerId, brokerEpoch, minIsr));
             }
+            if (minIsr == KnownBrokers.UNKNOWN_MIN_ISR) {
+                planSettingsRetry();
+            }
         });
+    }
+
+    private void planSettingsRetry() {
+        if (!awaitsSettingsRetry) {
+            awaitsSettingsRetry = true;
+            eventLoop.schedule(DENIED_SETTINGS_RETRY_MS, () -> {
+                awaitsSettingsRetry = false;
+                add(new BrokerQuery.Settings(brokerId, brokerEpoch));
+            });
+        }
     }
 
     private void readLogEnds() {

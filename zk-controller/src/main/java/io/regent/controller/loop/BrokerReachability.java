@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
@@ -11,8 +12,9 @@ import java.util.stream.Collectors;
 
 /**
  * Judges whether this node gets responses from enough registered brokers to be the controller. If it fails to reach more than half of
- * them, it lets other nodes run for controller first, since its own network or listener name may be at fault. Used by the loop
- * only.
+ * them, it lets other nodes run for controller first, since its own network or listener name may be at fault. A broker that is
+ * known to refuse this node is left to {@link NodeFitness}: otherwise one misconfigured broker and one dead one would make a healthy
+ * node stand back. Used by the loop only.
  */
 final class BrokerReachability {
 
@@ -34,13 +36,15 @@ final class BrokerReachability {
     private final int nodeId;
     private final LoopPorts ports;
     private final Peers peers;
+    private final BrokerSurveys surveys;
 
     private final Resignation resignation = new Resignation(FAILED_CHECKS_TO_RESIGN);
 
-    BrokerReachability(int nodeId, LoopPorts ports, Peers peers) {
+    BrokerReachability(int nodeId, LoopPorts ports, Peers peers, BrokerSurveys surveys) {
         this.nodeId = nodeId;
         this.ports = ports;
         this.peers = peers;
+        this.surveys = surveys;
     }
 
     private PeerWatch.ConnectionState connectionState(BrokerRegistration broker) {
@@ -57,22 +61,26 @@ final class BrokerReachability {
         return connectionState(broker) == PeerWatch.ConnectionState.FAILED;
     }
 
-    private int count(PeerWatch.ConnectionState state) {
-        return (int) peers.registered().stream()
-                .filter(broker -> connectionState(broker) == state)
+    private long missed() {
+        return peers.registered().stream()
+                .filter(this::misses)
+                .filter(broker -> surveys.last(broker)
+                        .filter(BrokerSurvey::refusesConnections)
+                        .isEmpty())
                 .count();
     }
 
     /** Whether at least half of the brokers respond. Needed to take over from another controller. */
     boolean reachesHalf() {
-        return peers.knowsBrokers()
-                && 2 * count(PeerWatch.ConnectionState.CONNECTED)
-                        >= peers.registered().size();
+        long connected = peers.registered().stream()
+                .filter(broker -> connectionState(broker) == PeerWatch.ConnectionState.CONNECTED)
+                .count();
+        return peers.knowsBrokers() && 2 * connected >= peers.registered().size();
     }
 
     /** Whether more than half of the brokers cannot be connected to, or do not respond. False while the attempts are in progress. */
     boolean missesMost() {
-        return 2 * count(PeerWatch.ConnectionState.FAILED) > peers.registered().size();
+        return 2 * missed() > peers.registered().size();
     }
 
     /** Checks the connections; true if the controller should resign. True only once until more brokers can be reached. */
@@ -87,7 +95,7 @@ final class BrokerReachability {
                 .flatMap(broker -> broker.endpoints().stream())
                 .map(Endpoint::listener)
                 .collect(Collectors.toCollection(TreeSet::new));
-        return "it cannot reach " + count(PeerWatch.ConnectionState.FAILED) + " of " + registered.size()
+        return "it cannot reach " + missed() + " of " + registered.size()
                 + " brokers on the listener named by its inter.broker.listener.name; their listeners are "
                 + String.join(", ", listeners);
     }

@@ -113,9 +113,9 @@ public final class ControllerLoop {
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
         this.standing = new StandingReporter(settings.nodeId(), peers, silentNodes, () -> status.knownEpoch());
-        this.reachability = new BrokerReachability(settings.nodeId(), ports, peers);
-        this.fitness = new NodeFitness(
-                settings, ports.link(), phase, peers, reachability, new BrokerSurveys(ports.link(), phase, this::post));
+        BrokerSurveys surveys = new BrokerSurveys(ports.link(), phase, this::post);
+        this.reachability = new BrokerReachability(settings.nodeId(), ports, peers, surveys);
+        this.fitness = new NodeFitness(settings, ports.link(), phase, peers, reachability, surveys);
         this.candidate =
                 new Candidate(settings, ports, phase, peers, silentNodes, timeline, clock, reachability, fitness);
         metrics.observe(this::status, inbox::size);

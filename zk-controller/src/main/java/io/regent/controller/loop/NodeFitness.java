@@ -56,11 +56,16 @@ final class NodeFitness {
         return settings.candidacy() != Candidacy.NEVER;
     }
 
-    /** A node that is only a broker needs to know no more than the versions of Apache Kafka's brokers. */
+    /**
+     * A node that is only a broker needs to know no more than the versions of Apache Kafka's brokers. A node's own broker is surveyed
+     * unless the node is alone, and so has nobody to give way to.
+     */
     void registrationsChanged() {
         outdated = true;
+        boolean surveysItself =
+                hasControllerRole() && peers.nodes().stream().anyMatch(node -> node.id() != settings.nodeId());
         if (surveys.cover(peers.registered().stream()
-                .filter(broker -> broker.id() != settings.nodeId())
+                .filter(broker -> broker.id() != settings.nodeId() || surveysItself)
                 .filter(broker -> hasControllerRole() || broker.mark().isEmpty())
                 .toList())) {
             resignation.allowAgain();
@@ -114,8 +119,11 @@ final class NodeFitness {
     /** One periodic check of the active controller; returns the reason if it should resign. */
     Optional<String> reasonToResign() {
         Set<Integer> refusing = link.refusingBrokers();
+        // Only new connections show whether this node is at fault, as when its certificate has expired since the last
+        // survey.
         peers.registered().stream()
-                .filter(broker -> refusing.contains(broker.id()))
+                .filter(broker ->
+                        refusing.contains(broker.id()) || (!refusing.isEmpty() && broker.id() == settings.nodeId()))
                 .forEach(surveys::repeat);
         boolean failed = hasErrors() && disqualification.isPresent();
         return resignation.isDue(failed) ? disqualification() : Optional.empty();
@@ -137,24 +145,25 @@ final class NodeFitness {
 
     private void judge() {
         List<BrokerRegistration> brokers = peers.registered();
-        Fitness.Node node =
-                new Fitness.Node(settings.nodeId(), !settings.controllerOnly(), hasControllerRole(), ownListeners());
+        Fitness.Node node = new Fitness.Node(
+                settings.nodeId(), !settings.controllerOnly(), hasControllerRole(), ownListeners(), link.principal());
         List<Finding> found =
                 Fitness.of(node, brokers.stream().map(this::current).toList());
         found.stream().filter(this::isNew).forEach(this::log);
         findings = found;
         outdated = false;
-        disqualification = found.stream()
-                .filter(finding -> Fitness.disqualifies(finding, brokers.size()))
-                .findFirst();
+        disqualification = Fitness.disqualification(settings.nodeId(), found, brokers.size());
         if (disqualification.isEmpty()) {
             resignation.startOver();
         }
     }
 
-    /** Heartbeats are more recent than a survey that once succeeded. */
+    /** Heartbeats are more recent than a survey that once succeeded. A node's own broker may not accept connections yet. */
     private BrokerSurvey current(BrokerRegistration broker) {
         BrokerSurvey last = surveys.last(broker).orElseGet(() -> BrokerSurvey.blank(broker));
+        if (broker.id() == settings.nodeId() && last.failedBy(BrokerSurvey.Cause.UNREACHABLE)) {
+            return BrokerSurvey.blank(broker);
+        }
         return missedMost && last.failure().isEmpty() && reachability.misses(broker)
                 ? BrokerSurvey.failed(broker, BrokerSurvey.Cause.UNREACHABLE, "no response to heartbeats")
                 : last;

@@ -67,6 +67,11 @@ public interface BrokerLink extends AutoCloseable {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this link reads no sizes"));
     }
 
+    /** The principal as which brokers know this node; empty if unknown. */
+    default Optional<String> principal() {
+        return Optional.empty();
+    }
+
     /** The brokers that currently refuse this node's certificate, login or requests. */
     default Set<Integer> refusingBrokers() {
         return Set.of();

@@ -61,7 +61,7 @@ public interface BrokerConnection extends AutoCloseable {
     /**
      * The broker's static or default {@code min.insync.replicas}.
      *
-     * @return 1 if the broker refuses to report it; fails if the connection is lost first
+     * @return {@link io.regent.metadata.KnownBrokers#UNKNOWN_MIN_ISR} if the broker refuses to report it; fails if the connection is lost first
      */
     default CompletableFuture<Integer> minIsr(int brokerId) {
         return BrokerSettingsReader.minIsr(this, brokerId);

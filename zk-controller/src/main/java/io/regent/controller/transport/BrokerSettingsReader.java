@@ -1,5 +1,6 @@
 package io.regent.controller.transport;
 
+import io.regent.metadata.KnownBrokers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +21,6 @@ final class BrokerSettingsReader {
 
     /** The first version with synonyms. */
     private static final short LOWEST_VERSION = 1;
-
-    private static final int DEFAULT_MIN_ISR = 1;
 
     private static final List<String> MIN_ISR = List.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
 
@@ -48,7 +47,7 @@ final class BrokerSettingsReader {
                                 || synonym.source() == ConfigSource.DEFAULT_CONFIG.id())
                         .findFirst()
                         .map(synonym -> Integer.parseInt(synonym.value().trim()))
-                        .orElse(DEFAULT_MIN_ISR));
+                        .orElse(KnownBrokers.UNKNOWN_MIN_ISR));
     }
 
     /** Whether the broker says that it has another id: it refuses to describe any broker but itself. */

@@ -19,6 +19,11 @@ public interface ConnectionSecurity {
         return protocol() != SecurityProtocol.PLAINTEXT;
     }
 
+    /** The principal as which brokers know this node, such as {@code User:kafka}; empty if this side cannot tell. */
+    default Optional<String> principal() {
+        return Optional.empty();
+    }
+
     /** A client's engine that verifies the host name as configured; empty if the protocol has no TLS. */
     default Optional<SSLEngine> newEngine(String host, int port) {
         return Optional.empty();

@@ -74,6 +74,11 @@ public final class Connector {
         return security.protocol();
     }
 
+    /** See {@link ConnectionSecurity#principal}. */
+    public Optional<String> principal() {
+        return security.principal();
+    }
+
     boolean isSecured() {
         return security.isSecured();
     }

@@ -30,7 +30,7 @@ public final class DiskQueries {
     private static final long IDLE_MS = 5_000;
 
     /** Supported from Kafka 1.0 on. */
-    private static final short LOWEST_VERSION = 0;
+    static final short LOWEST_VERSION = 0;
 
     private final BrokerTransport.EventLoop loop;
     private final Map<Endpoint, Link> links = new HashMap<>();
@@ -74,8 +74,14 @@ public final class DiskQueries {
                 .setTopics(new DescribableLogDirTopicCollection(topics.values().iterator()));
     }
 
+    /** Before Kafka 3.2 the response has no error code. A broker that denies the request then lists no directory. */
+    static Errors errorOf(DescribeLogDirsResponseData response) {
+        Errors error = Errors.forCode(response.errorCode());
+        return error == Errors.NONE && response.results().isEmpty() ? Errors.CLUSTER_AUTHORIZATION_FAILED : error;
+    }
+
     private static BrokerDisks disks(DescribeLogDirsResponseData response) {
-        Errors.forCode(response.errorCode()).maybeThrow();
+        errorOf(response).maybeThrow();
         Map<PartitionId, Long> sizes = new HashMap<>();
         List<BrokerDisks.Volume> volumes = new ArrayList<>();
         for (DescribeLogDirsResult directory : response.results()) {

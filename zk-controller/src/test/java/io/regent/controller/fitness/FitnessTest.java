@@ -16,6 +16,7 @@ import io.regent.controller.fitness.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,10 +25,10 @@ class FitnessTest {
     private static final Endpoint DATA = GivenBrokers.plaintext(9092);
     private static final Endpoint CONTROL = new Endpoint("CONTROL", "SSL", "127.0.0.1", 9093);
     private static final Fitness.Node CONTROLLER = controller(DATA);
-    private static final Fitness.Node BROKER = new Fitness.Node(9, true, false, List.of(DATA));
+    private static final Fitness.Node BROKER = new Fitness.Node(9, true, false, List.of(DATA), Optional.empty());
 
     private static Fitness.Node controller(Endpoint... listeners) {
-        return new Fitness.Node(9, false, true, List.of(listeners));
+        return new Fitness.Node(9, false, true, List.of(listeners), Optional.of("User:kafka"));
     }
 
     private static BrokerRegistration broker(int id) {
@@ -44,7 +45,20 @@ class FitnessTest {
         assertThat(finding.code()).isEqualTo(code);
         assertThat(finding.level()).isEqualTo(Level.ERROR);
         assertThat(finding.nodes()).containsExactly(brokers);
-        assertThat(Fitness.disqualifies(finding, 100)).isTrue();
+        assertThat(disqualifies(finding, 100)).isTrue();
+    }
+
+    /** Asserts that the finding is an error about one broker, which disqualifies only if there is no other. */
+    private static void assertMismatch(Finding finding, String code, int broker) {
+        assertThat(finding.code()).isEqualTo(code);
+        assertThat(finding.level()).isEqualTo(Level.ERROR);
+        assertThat(finding.nodes()).containsExactly(broker);
+        assertThat(disqualifies(finding, 1)).isTrue();
+        assertThat(disqualifies(finding, 2)).isFalse();
+    }
+
+    private static boolean disqualifies(Finding finding, int brokers) {
+        return Fitness.disqualification(9, List.of(finding), brokers).isPresent();
     }
 
     @Test
@@ -84,8 +98,27 @@ class FitnessTest {
     }
 
     @Test
-    void aDeniedClusterActionDisqualifies() {
-        assertDisqualified(only(CONTROLLER, denying(broker(1)), kafka39(broker(2))), "not-authorized", 1);
+    void aDeniedClusterActionIsAnErrorThatNamesThePrincipal() {
+        Finding finding = only(CONTROLLER, denying(broker(1)), kafka39(broker(2)));
+        assertMismatch(finding, "not-authorized", 1);
+        assertThat(finding.remedy()).contains("User:kafka");
+    }
+
+    @Test
+    void aRefusalByItsOwnBrokerDisqualifiesANode() {
+        assertDisqualified(only(CONTROLLER, denying(broker(9))), "not-authorized", 9);
+        assertDisqualified(only(CONTROLLER, BrokerSurvey.failed(broker(9), Cause.LOGIN, "wrong")), "login-failed", 9);
+    }
+
+    @Test
+    void mismatchesOfDifferentKindsAddUpAndEachBrokerCountsOnce() {
+        BrokerSurvey twoMismatches = with(denying(broker(1)), BrokerSurvey.INTER_BROKER_LISTENER, "CONTROL");
+        BrokerSurvey rejecting = BrokerSurvey.failed(broker(2), Cause.TLS, "expired");
+
+        assertThat(Fitness.disqualification(9, Fitness.of(CONTROLLER, List.of(twoMismatches)), 3))
+                .isEmpty();
+        assertThat(Fitness.disqualification(9, Fitness.of(CONTROLLER, List.of(twoMismatches, rejecting)), 3))
+                .isPresent();
     }
 
     @Test
@@ -103,7 +136,7 @@ class FitnessTest {
 
         assertThat(finding.code()).isEqualTo("rights-unknown");
         assertThat(finding.level()).isEqualTo(Level.UNKNOWN);
-        assertThat(Fitness.disqualifies(finding, 1)).isFalse();
+        assertThat(disqualifies(finding, 1)).isFalse();
     }
 
     @Test
@@ -120,7 +153,7 @@ class FitnessTest {
     @Test
     void theNodeNeedsTheControlPlaneListenerWithItsSecurityProtocol() {
         BrokerSurvey survey = with(kafka39(broker(1)), BrokerSurvey.CONTROL_PLANE_LISTENER, "control");
-        assertDisqualified(only(CONTROLLER, survey), "listener-missing", 1);
+        assertMismatch(only(CONTROLLER, survey), "listener-missing", 1);
         assertThat(only(controller(DATA, new Endpoint("CONTROL", "PLAINTEXT", "host", 1)), survey)
                         .message())
                 .contains("CONTROL with security protocol SSL");
@@ -129,7 +162,7 @@ class FitnessTest {
 
     @Test
     void theNodeNeedsTheInterBrokerListenerOfEachBroker() {
-        assertDisqualified(
+        assertMismatch(
                 only(
                         CONTROLLER,
                         kafka39(broker(1)),
@@ -142,19 +175,18 @@ class FitnessTest {
     void refusedSettingsAreUnknownAndNoError() {
         Finding finding = only(CONTROLLER, withoutSettings(kafka39(broker(1))));
         assertThat(finding.code()).isEqualTo("settings-unknown");
+        assertThat(finding.message()).contains("a dead follower stays in the ISR");
+        assertThat(finding.remedy()).contains("User:kafka", "DESCRIBE_CONFIGS on the cluster");
         assertThat(finding.level()).isEqualTo(Level.UNKNOWN);
-        assertThat(Fitness.disqualifies(finding, 1)).isFalse();
+        assertThat(disqualifies(finding, 1)).isFalse();
     }
 
     @ParameterizedTest
     @CsvSource({"TLS, tls-failed", "LOGIN, login-failed", "NO_LISTENER, broker-listener-missing"})
     void aRefusedConnectionIsAnErrorThatDisqualifiesOnlyWithMostBrokers(Cause cause, String code) {
         Finding finding = only(CONTROLLER, BrokerSurvey.failed(broker(1), cause, "the detail"));
-        assertThat(finding.code()).isEqualTo(code);
-        assertThat(finding.level()).isEqualTo(Level.ERROR);
+        assertMismatch(finding, code, 1);
         assertThat(finding.message()).contains("the detail");
-        assertThat(Fitness.disqualifies(finding, 1)).isTrue();
-        assertThat(Fitness.disqualifies(finding, 2)).isFalse();
     }
 
     @Test

@@ -66,6 +66,13 @@ class DiskQueriesTest {
     }
 
     @Test
+    void aRefusalInAVersionWithoutAnErrorCodeIsNoEmptyDisk() {
+        broker.answers = request -> new DescribeLogDirsResponse(new DescribeLogDirsResponseData());
+
+        assertThatThrownBy(() -> query(Optional.empty())).hasCauseInstanceOf(ClusterAuthorizationException.class);
+    }
+
+    @Test
     void aClosedConnectionFailsOneQueryOnly() throws Exception {
         broker.answers = request -> null;
         assertThatThrownBy(() -> query(Optional.empty())).isInstanceOf(ExecutionException.class);

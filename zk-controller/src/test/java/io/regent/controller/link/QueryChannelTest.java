@@ -12,6 +12,7 @@ import io.regent.controller.port.LinkEvent;
 import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
@@ -120,6 +121,20 @@ class QueryChannelTest {
                 .containsExactly(
                         new LinkEvent.ResponseReceived(5, new Event.SettingsReceived(1, EPOCH, 2)),
                         new LinkEvent.ResponseReceived(5, new Event.SettingsReceived(1, EPOCH, 3)));
+    }
+
+    @Test
+    void deniedSettingsAreReportedAsUnknownAndAskedForAgainUntilTheyAreKnown() {
+        link.query(TERM, new BrokerQuery.Settings(1, EPOCH));
+        network.run();
+        for (int minIsr : List.of(KnownBrokers.UNKNOWN_MIN_ISR, 2)) {
+            network.minIsrReads.remove().complete(minIsr);
+            network.run();
+            assertThat(events)
+                    .endsWith(new LinkEvent.ResponseReceived(5, new Event.SettingsReceived(1, EPOCH, minIsr)));
+            network.passTime();
+        }
+        assertThat(network.minIsrReads).isEmpty();
     }
 
     @Test

@@ -26,15 +26,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node stands back from a cluster that it cannot serve. */
 class UnfitNodeTest extends LoopFixture {
     private static final int NODE = 9;
     private static final Endpoint DATA = GivenBrokers.plaintext(9092);
     private static final Endpoint CONTROL = new Endpoint("CONTROL", "PLAINTEXT", "127.0.0.1", 9093);
+    private static final Endpoint OTHER = new Endpoint("OTHER", "PLAINTEXT", "127.0.0.1", 9094);
     private static final long RESIGNS_WITHIN_MS =
             (NodeFitness.FAILED_CHECKS_TO_RESIGN + 2) * BrokerReachability.CHECK_MS;
     private static final StoreEvent VACANT = new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false);
@@ -56,20 +61,30 @@ class UnfitNodeTest extends LoopFixture {
 
     /** Joins brokers 1 to 3, of which 1 is the controller. */
     private void join(Candidacy candidacy) {
+        startNode(candidacy, candidacy != Candidacy.NEVER);
+        deliver(new StoreEvent.PreferredControllersObserved(Set.of(NODE)), listeningOn(DATA));
+        registered(broker(1), broker(2), broker(3));
+        deliver(new StoreEvent.ElectionLost(OptionalInt.of(1)));
+    }
+
+    /** Joins as the last of this many brokers. The others have the ids from 1 on, and 1 is the controller. */
+    private void joinAsOneOf(int brokers) {
+        startNode(Candidacy.ORDINARY, false);
+        registered(IntStream.concat(IntStream.range(1, brokers), IntStream.of(NODE))
+                .mapToObj(UnfitNodeTest::broker)
+                .toArray(BrokerRegistration[]::new));
+        deliver(new StoreEvent.ElectionLost(OptionalInt.of(1)));
+    }
+
+    private void startNode(Candidacy candidacy, boolean controllerOnly) {
         link.surveyor = broker -> slow.getOrDefault(
                 broker.id(),
                 CompletableFuture.completedFuture(
                         found.getOrDefault(broker.id(), GivenSurveys::kafka39).apply(broker)));
         start(
-                new NodeSettings(
-                        NODE, candidacy, candidacy != Candidacy.NEVER, ControllerSettings.DEFAULTS, false, 300_000),
+                new NodeSettings(NODE, candidacy, controllerOnly, ControllerSettings.DEFAULTS, false, 300_000),
                 term -> new ScriptedCore());
-        deliver(
-                new StoreEvent.SessionStarted(),
-                new StoreEvent.PreferredControllersObserved(Set.of(NODE)),
-                listeningOn(DATA));
-        registered(broker(1), broker(2), broker(3));
-        deliver(new StoreEvent.ElectionLost(OptionalInt.of(1)));
+        deliver(new StoreEvent.SessionStarted());
     }
 
     private static StoreEvent listeningOn(Endpoint... listeners) {
@@ -240,11 +255,133 @@ class UnfitNodeTest extends LoopFixture {
     void aControllerResignsWhenItsRightIsRevoked() {
         join(Candidacy.ORDINARY);
         winElection();
-        found.put(2, GivenSurveys::denying);
-        link.refusing = Set.of(2);
+        link.refusing = Set.of(1, 2, 3);
+        link.refusing.forEach(id -> found.put(id, GivenSurveys::denying));
         pass(RESIGNS_WITHIN_MS);
         assertThat(store.resignations).hasSize(1);
         assertThat(findings()).containsExactly("not-authorized");
+    }
+
+    /** The ways in which a misconfigured broker appears to another node. */
+    enum Mistake {
+        NO_SUPER_USERS,
+        OWN_INTER_BROKER_LISTENER,
+        NO_COMMON_LISTENER,
+        WRONG_PASSWORD,
+        WRONG_CERTIFICATE
+    }
+
+    private void misconfigure(int id, Mistake mistake) {
+        found.put(id, broker -> switch (mistake) {
+            case NO_SUPER_USERS -> GivenSurveys.denying(broker);
+            case OWN_INTER_BROKER_LISTENER ->
+                with(
+                        kafka39(GivenBrokers.broker(id, broker.epoch(), DATA, CONTROL, OTHER)),
+                        BrokerSurvey.INTER_BROKER_LISTENER,
+                        OTHER.listener());
+            case NO_COMMON_LISTENER -> BrokerSurvey.failed(broker, BrokerSurvey.Cause.NO_LISTENER, "none");
+            case WRONG_PASSWORD -> BrokerSurvey.failed(broker, BrokerSurvey.Cause.LOGIN, "rejected");
+            case WRONG_CERTIFICATE -> BrokerSurvey.failed(broker, BrokerSurvey.Cause.TLS, "rejected");
+        });
+        if (found.get(id).apply(broker(id)).failure().isPresent()) {
+            peers.connectionStates.put(id, PeerWatch.ConnectionState.FAILED);
+        }
+    }
+
+    private void assertKeepsItsTermBeside(Mistake mistake, BrokerRegistration... healthy) {
+        winElection();
+        misconfigure(4, mistake);
+        link.refusing = Set.of(4);
+        BrokerRegistration misconfigured = found.get(4).apply(broker(4)).broker();
+        registered(Stream.concat(Stream.of(healthy), Stream.of(misconfigured)).toArray(BrokerRegistration[]::new));
+        pass(60_000);
+        assertThat(findings()).as("the mistake is reported").hasSize(1);
+        assertThat(store.resignations).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aControllerKeepsItsTermWhenTheOtherOfTwoBrokersIsMisconfigured(Mistake mistake) {
+        joinAsOneOf(2);
+        assertKeepsItsTermBeside(mistake, broker(NODE));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aControllerKeepsItsTermWhenOneOfThreeBrokersIsMisconfigured(Mistake mistake) {
+        joinAsOneOf(2);
+        assertKeepsItsTermBeside(mistake, broker(1), broker(NODE));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aHealthyNodeRunsAtOnceBesideADeadAndAMisconfiguredBroker(Mistake mistake) {
+        misconfigure(2, mistake);
+        joinAsOneOf(3);
+        registered(broker(1), found.get(2).apply(broker(2)).broker(), broker(NODE));
+        peers.connectionStates.put(1, PeerWatch.ConnectionState.FAILED);
+        int before = store.elections;
+        deliver(VACANT);
+        assertThat(store.elections).isEqualTo(before + 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NO_SUPER_USERS", "WRONG_PASSWORD", "WRONG_CERTIFICATE"})
+    void aNodeThatItsOwnBrokerRefusesLetsOthersGoFirstAndResigns(Mistake mistake) {
+        misconfigure(NODE, mistake);
+        joinAsOneOf(3);
+        int before = store.elections;
+        deliver(VACANT);
+        assertThat(store.elections).isEqualTo(before);
+
+        winElection();
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).hasSize(1);
+    }
+
+    @Test
+    void aControllerAsksItsOwnBrokerAgainWhenAnotherRefusesIt() {
+        joinAsOneOf(3);
+        winElection();
+        // Its certificate has expired, which only new connections show.
+        List.of(2, NODE).forEach(id -> misconfigure(id, Mistake.WRONG_CERTIFICATE));
+        link.refusing = Set.of(2);
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).hasSize(1);
+    }
+
+    @Test
+    void aNodeThatIsAloneStaysTheControllerThoughItsOwnBrokerRefusesIt() {
+        misconfigure(NODE, Mistake.NO_SUPER_USERS);
+        joinAsOneOf(1);
+        winElection();
+        link.refusing = Set.of(NODE);
+        pass(60_000);
+        assertThat(store.resignations).isEmpty();
+    }
+
+    @Test
+    void itsOwnBrokerThatDoesNotAcceptConnectionsYetIsNoFinding() {
+        found.put(NODE, UnfitNodeTest::unreachable);
+        joinAsOneOf(2);
+        assertThat(findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aControllerOnlyNodeThatAllBrokersRefuseStaysAway(Mistake mistake) {
+        List.of(1, 2, 3).forEach(id -> misconfigure(id, mistake));
+        join(Candidacy.ORDINARY);
+        registered(Stream.of(1, 2, 3)
+                .map(id -> found.get(id).apply(broker(id)).broker())
+                .toArray(BrokerRegistration[]::new));
+        int before = store.elections;
+        deliver(VACANT);
+        assertThat(store.elections).isEqualTo(before);
+
+        winElection();
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).hasSize(1);
     }
 
     @Test

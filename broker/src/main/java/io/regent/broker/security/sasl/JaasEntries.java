@@ -5,13 +5,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.JaasUtils;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /** Loads JAAS entries, and words their errors. The messages of JAAS parsers quote the entry, so they are neither repeated nor chained. */
 final class JaasEntries {
@@ -61,6 +64,17 @@ final class JaasEntries {
                         ? " cannot be read or parsed"
                         : " has no section KafkaServer or " + listener.value().toLowerCase(Locale.ROOT)
                                 + ".KafkaServer");
+    }
+
+    /** The first {@code username} of the entries, unless that is the id of a delegation token. */
+    static Optional<String> user(JaasContext context) {
+        return context.configurationEntries().stream()
+                .map(AppConfigurationEntry::getOptions)
+                .filter(options -> options.containsKey("username"))
+                .findFirst()
+                .filter(options ->
+                        !Boolean.parseBoolean(String.valueOf(options.get(ScramLoginModule.TOKEN_AUTH_CONFIG))))
+                .map(options -> String.valueOf(options.get("username")));
     }
 
     /** The innermost reason, without the values of the entries' options. */

@@ -15,11 +15,14 @@ import org.apache.kafka.common.network.TransportLayer;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.authenticator.SaslClientAuthenticator;
+import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /** Makes the logins of a broker's connections to one listener of the others. It keeps their credentials fresh until closed. Any thread. */
 public final class SaslClients implements AutoCloseable {
     private final Builder builder;
     private final boolean kerberos;
+    private final Optional<String> user;
 
     /**
      * Logs in to JAAS, which may take a request to a KDC or an OAuth provider.
@@ -28,9 +31,18 @@ public final class SaslClients implements AutoCloseable {
      */
     public SaslClients(AbstractConfig config, ListenerName listener, String mechanism) {
         Map<String, Object> values = ListenerValues.of(config, listener);
-        builder = new Builder(listener, mechanism, Map.of(mechanism, JaasEntries.load(listener, mechanism, values)));
+        JaasContext entries = JaasEntries.load(listener, mechanism, values);
+        builder = new Builder(listener, mechanism, Map.of(mechanism, entries));
         builder.logIn(values);
         kerberos = SaslConfigs.GSSAPI_MECHANISM.equals(mechanism);
+        user = mechanism.equals(PlainSaslServer.PLAIN_MECHANISM) || ScramMechanism.isScram(mechanism)
+                ? JaasEntries.user(entries)
+                : Optional.empty();
+    }
+
+    /** The user who logs in with a password; empty for other mechanisms, in which the server derives the name. */
+    public Optional<String> user() {
+        return user;
     }
 
     /**

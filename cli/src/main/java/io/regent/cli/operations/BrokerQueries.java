@@ -3,6 +3,7 @@ package io.regent.cli.operations;
 import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
 import io.regent.cli.common.ClientSettings;
+import io.regent.controller.fitness.Right;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -29,6 +30,7 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Utils;
 
@@ -52,10 +54,12 @@ public final class BrokerQueries {
     }
 
     Responses<BrokerDisks> disks() {
-        return query((admin, id) -> admin.describeLogDirs(List.of(id))
-                .descriptions()
-                .get(id)
-                .thenApply(directories -> disks(directories.values())));
+        return query(
+                Right.DESCRIBE_CLUSTER,
+                (admin, id) -> admin.describeLogDirs(List.of(id))
+                        .descriptions()
+                        .get(id)
+                        .thenApply(directories -> disks(directories.values())));
     }
 
     private static BrokerDisks disks(Collection<LogDirDescription> directories) {
@@ -79,7 +83,7 @@ public final class BrokerQueries {
     }
 
     Responses<Integer> minIsr() {
-        return query((admin, id) -> {
+        return query(Right.DESCRIBE_CONFIGS, (admin, id) -> {
             ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, id.toString());
             return admin.describeConfigs(List.of(broker))
                     .values()
@@ -89,7 +93,7 @@ public final class BrokerQueries {
         });
     }
 
-    private <T> Responses<T> query(BiFunction<Admin, Integer, KafkaFuture<T>> request) {
+    private <T> Responses<T> query(Right needed, BiFunction<Admin, Integer, KafkaFuture<T>> request) {
         Responses<T> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
         List<String> addresses = brokers.values().stream()
                 .flatMap(broker -> endpoint(broker).stream())
@@ -118,7 +122,7 @@ public final class BrokerQueries {
                                             .toCompletableFuture()
                                             .join());
                 } catch (CompletionException e) {
-                    responses.failures().put(id, reason(e.getCause()));
+                    responses.failures().put(id, reason(e.getCause(), needed));
                 }
             });
             return responses;
@@ -133,7 +137,10 @@ public final class BrokerQueries {
         return new Responses<>(new TreeMap<>(), failures);
     }
 
-    private static String reason(Throwable failure) {
+    private static String reason(Throwable failure, Right needed) {
+        if (failure instanceof ClusterAuthorizationException) {
+            return "this command's user lacks " + needed.description();
+        }
         return failure instanceof TimeoutException
                 ? "no response within " + TIMEOUT_MS / 1_000 + " s"
                 : Objects.requireNonNullElse(failure.getMessage(), failure.toString());

@@ -181,9 +181,18 @@ public final class OperatedCluster implements AutoCloseable {
     }
 
     /**
-     * @param unknown why a live broker's {@code min.insync.replicas} could not be read, by id. The image assumes 1, or its last known value
+     * @param unknown why a live broker's {@code min.insync.replicas} could not be read, by id. What is computed from
+     *     the image is then only an estimate
      */
-    public record WithMinIsr(ClusterImage image, SortedMap<Integer, String> unknown) {}
+    public record WithMinIsr(ClusterImage image, SortedMap<Integer, String> unknown) {
+
+        /** What could not be read and why, as the object of a sentence; empty if all is known. */
+        public Optional<String> gap() {
+            return Optional.ofNullable(unknown.firstEntry())
+                    .map(first -> "the min.insync.replicas of " + Output.brokers(unknown.keySet()) + " ("
+                            + first.getValue() + ")");
+        }
+    }
 
     /** Adds the static {@code min.insync.replicas} of those live brokers for which no controller has stored it, by querying them. */
     public WithMinIsr withMinIsr(ClusterImage image) {

@@ -107,8 +107,14 @@ final class ApplyCommand implements Callable<Integer> {
                     + CommandLines.replicas(spec, "status") + "\", or end it with \""
                     + CommandLines.replicas(spec, "cancel") + "\""));
         }
-        ClusterImage image = cluster.withMinIsr(cluster.image(stored.marks())).image();
+        OperatedCluster.WithMinIsr completed = cluster.withMinIsr(cluster.image(stored.marks()));
+        ClusterImage image = completed.image();
         Approval approval = Approval.of(wanted, image);
+        completed.gap().ifPresent(gap -> {
+            approval.requireNoReductionBelowUnknownMinIsr(image, gap);
+            access.output()
+                    .note(Terminal.printable("Cannot read " + gap + ", so the moves are not checked against it."));
+        });
         SortedSet<Integer> drain = new TreeSet<>(wanted.drain().keySet());
         BrokerMarks marks = stored.marks().withDrained(drain);
         Optional<Plan> plan = approval.moves().isEmpty()

@@ -1,5 +1,7 @@
 package io.regent.cli.replicas;
 
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.Output;
 import io.regent.controller.MoveState;
@@ -7,6 +9,7 @@ import io.regent.controller.plan.Layout;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
@@ -63,6 +66,24 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
     /** Whether the cluster is as the file wants it, once the moves are made. */
     boolean isComplete() {
         return skipped.isEmpty() && staying.isEmpty();
+    }
+
+    /**
+     * For a cluster in which the brokers' {@code min.insync.replicas} is unknown.
+     *
+     * @param gap what could not be read, and why
+     * @throws CommandFailure if a move lowers the number of replicas of a topic that has no such setting of its own
+     */
+    void requireNoReductionBelowUnknownMinIsr(ClusterImage image, String gap) {
+        for (Move move : moves) {
+            boolean hasOwnSetting = image.topic(move.partition().topic())
+                    .filter(topic -> MinIsrOverrides.in(topic.config()).isPresent())
+                    .isPresent();
+            if (move.to().size() < move.from().size() && !hasOwnSetting) {
+                throw new CommandFailure(Terminal.printable(move.partition() + " would have fewer replicas, and " + gap
+                        + " cannot be read; nothing was stored"));
+            }
+        }
     }
 
     /** Such as those of a topic that was created after the plan. */

@@ -112,12 +112,14 @@ final class PlanSource {
             OperationZnodes.Stored stored = cluster.read();
             ClusterImage read = cluster.image(stored.marks());
             requireKnown(drain, BrokerIds.known(read));
-            ClusterImage image = cluster.withMinIsr(read)
+            OperatedCluster.WithMinIsr completed = cluster.withMinIsr(read);
+            ClusterImage image = completed
                     .image()
                     .edit()
                     .setOperations(read.operations().withMarks(stored.marks().withDrained(drain)))
                     .image();
             List<String> warnings = new ArrayList<>();
+            completed.gap().ifPresent(gap -> warnings.add("Cannot read " + gap + ", so the plan may violate it."));
             stored.openPlan()
                     .ifPresent(open -> warnings.add("Plan " + open.id()
                             + " has not ended, so replicas are still moving; plan again when it has."));

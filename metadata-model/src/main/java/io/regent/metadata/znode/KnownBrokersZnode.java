@@ -11,7 +11,10 @@ public final class KnownBrokersZnode {
 
     public static final String PATH = "/regent/brokers";
 
-    private static final int FORMAT_VERSION = 2;
+    private static final int FORMAT_VERSION = 3;
+
+    /** Up to this version, a controller stored a {@code min_isr} of 1 for a broker that denied its query. */
+    private static final int LAST_VERSION_WITH_GUESSES = 2;
 
     private KnownBrokersZnode() {}
 
@@ -42,11 +45,13 @@ public final class KnownBrokersZnode {
     }
 
     private static KnownBrokers known(Fields fields) throws IOException, BadZnodeException {
+        int version = LAST_VERSION_WITH_GUESSES;
         int controllerEpoch = KnownBrokers.NONE.controllerEpoch();
         int otherTerms = KnownBrokers.NONE.otherTerms();
         SortedMap<Integer, KnownBrokers.Entry> brokers = new TreeMap<>();
         while (fields.next()) {
             switch (fields.name()) {
+                case "version" -> version = fields.integer();
                 case "controller_epoch" -> controllerEpoch = fields.integer();
                 case "other_terms" -> otherTerms = fields.integer(0);
                 case "brokers" ->
@@ -54,6 +59,10 @@ public final class KnownBrokersZnode {
                             .forEach(each -> brokers.put(each.getKey(), each.getValue()));
                 default -> fields.skip();
             }
+        }
+        if (version <= LAST_VERSION_WITH_GUESSES) {
+            brokers.replaceAll((id, entry) ->
+                    entry.minIsr() == 1 ? new KnownBrokers.Entry(entry.epoch(), KnownBrokers.UNKNOWN_MIN_ISR) : entry);
         }
         return new KnownBrokers(controllerEpoch, otherTerms, brokers);
     }

@@ -42,7 +42,7 @@ class HistoryZnodesTest {
                         new KnownBrokers.Entry(1L << 40, 2),
                         5,
                         new KnownBrokers.Entry(15, KnownBrokers.UNKNOWN_MIN_ISR))));
-        byte[] data = json("{'version':2,'controller_epoch':7,'brokers':"
+        byte[] data = json("{'version':3,'controller_epoch':7,'brokers':"
                 + "[{'id':0,'epoch':1099511627776,'min_isr':2},{'id':5,'epoch':15,'min_isr':0}]}");
 
         assertThat(KnownBrokersZnode.encode(known)).isEqualTo(data);
@@ -52,7 +52,7 @@ class HistoryZnodesTest {
     @Test
     void knownBrokersStoreHowManyTermsWereNotRegents() throws BadZnodeException {
         KnownBrokers known = KnownBrokers.NONE.inheritedBy(7, 4).keptBy(7, new TreeMap<>());
-        byte[] data = json("{'version':2,'controller_epoch':7,'other_terms':3,'brokers':[]}");
+        byte[] data = json("{'version':3,'controller_epoch':7,'other_terms':3,'brokers':[]}");
 
         assertThat(KnownBrokersZnode.encode(known)).isEqualTo(data);
         assertThat(KnownBrokersZnode.decode(data)).isEqualTo(known);
@@ -68,6 +68,17 @@ class HistoryZnodesTest {
         assertThat(RegistrationMarkZnode.decode(MARK, data)).contains(new RegistrationMark(7));
         assertThat(ProcessLocksField.decode(MARK, RegistrationMarkZnode.encode(new RegistrationMark(7))))
                 .isEmpty();
+    }
+
+    @Test
+    void aMinimumOfOneIsUnknownInAVersionThatMayHaveGuessedIt() throws BadZnodeException {
+        String brokers = "'brokers':[{'id':1,'epoch':10,'min_isr':1},{'id':2,'epoch':20,'min_isr':2}]}";
+
+        assertThat(KnownBrokersZnode.decode(json("{'version':2," + brokers)).brokers())
+                .isEqualTo(Map.of(
+                        1, new KnownBrokers.Entry(10, KnownBrokers.UNKNOWN_MIN_ISR), 2, new KnownBrokers.Entry(20, 2)));
+        assertThat(KnownBrokersZnode.decode(json("{'version':3," + brokers)).minIsr(1))
+                .isEqualTo(1);
     }
 
     @Test

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers that are no super users, and deny some of the controller's queries. Nodes, clients and commands all are anonymous. */
 @Tag("thorough")
@@ -98,6 +100,28 @@ class MissingRightsIT {
         allowOnCluster(AclOperation.DESCRIBE_CONFIGS);
         assertFails(operate("maintenance", "check", "2,3"), "below min.insync.replicas=2");
         operate("maintenance", "check", "3").succeeded();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kafka-2.4", "kafka-3.9"})
+    void theCheckNamesEachRightThatKafkasBrokerDenies(String release, @TempDir Path directory) throws Exception {
+        cluster = ItCluster.startZooKeeperFor(1, SETTINGS, new MixedLauncher().kafka(release, 1));
+        cluster.restore();
+        for (String topic : List.of("open", "orders")) {
+            cluster.create(ItCluster.placed(topic, List.of(List.of(1))));
+        }
+        allow("User:application", ResourceType.TOPIC, "orders", AclOperation.READ);
+        allowOnCluster(AclOperation.CLUSTER_ACTION);
+
+        try (ControllerNode controller = new ControllerNode(cluster, directory)) {
+            assertThat(controller.check().output().replaceAll("\\s+", " "))
+                    .contains(
+                            "denied DESCRIBE on topics orders by broker 1",
+                            "denied READ on topics orders by broker 1",
+                            "denied DESCRIBE on the cluster by broker 1",
+                            "(" + ANONYMOUS + ") DESCRIBE_CONFIGS on the cluster")
+                    .doesNotContain("not-authorized", "not-checked");
+        }
     }
 
     private static void assertFails(PeerProcess.Result result, String... saying) {

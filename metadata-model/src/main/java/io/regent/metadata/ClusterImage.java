@@ -3,6 +3,8 @@ package io.regent.metadata;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
@@ -19,7 +22,7 @@ import org.pcollections.PSet;
 /**
  * The whole cluster at one moment, as its controller knows it. Immutable; successive images share unchanged parts.
  *
- * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #suspected}, {@link
+ * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #suspected}, {@link #unconfirmed}, {@link
  * #shuttingDown}, {@link #offlineReplicas}, {@link #comparisons} and the progress of {@link #deletions}.
  */
 public final class ClusterImage {
@@ -31,7 +34,7 @@ public final class ClusterImage {
             HashTreePMap.empty(),
             HashTreePMap.empty(),
             ClusterWideState.EMPTY,
-            HashTreePSet.empty(),
+            HashTreePMap.empty(),
             HashTreePSet.empty(),
             HashTreePMap.empty(),
             ReplicaKnowledge.EMPTY);
@@ -41,7 +44,10 @@ public final class ClusterImage {
     final PMap<TopicId, String> topicNames;
     final PMap<Integer, PSet<String>> topicsByBroker;
     final ClusterWideState ledger;
-    final PSet<Integer> suspected;
+
+    /** The suspected brokers, each with its registration unless that was removed. */
+    final PMap<Integer, Optional<BrokerRegistration>> suspected;
+
     final PSet<Integer> shuttingDown;
     final PMap<Integer, PSet<PartitionId>> offlineReplicas;
     final ReplicaKnowledge knowledge;
@@ -49,13 +55,16 @@ public final class ClusterImage {
     /** The sorted keys of {@code brokers}, created at first use: every replica is checked against them. */
     private volatile int[] liveIds;
 
+    /** Created at first use, as each request to a broker needs it. */
+    private volatile SortedMap<Integer, BrokerRegistration> listedBrokers;
+
     ClusterImage(
             PMap<Integer, BrokerRegistration> brokers,
             PMap<String, TopicImage> topics,
             PMap<TopicId, String> topicNames,
             PMap<Integer, PSet<String>> topicsByBroker,
             ClusterWideState ledger,
-            PSet<Integer> suspected,
+            PMap<Integer, Optional<BrokerRegistration>> suspected,
             PSet<Integer> shuttingDown,
             PMap<Integer, PSet<PartitionId>> offlineReplicas,
             ReplicaKnowledge knowledge) {
@@ -113,17 +122,81 @@ public final class ClusterImage {
 
     /** Whether a failure detector holds this broker dead while its ZooKeeper session lasts. That may be a mistake. */
     public boolean isSuspected(int brokerId) {
-        return suspected.contains(brokerId);
+        return suspected.containsKey(brokerId);
     }
 
     /** Whether this broker is live or suspected. Otherwise it is gone. */
     public boolean isRegistered(int brokerId) {
-        return isLive(brokerId) || suspected.contains(brokerId);
+        return isLive(brokerId) || suspected.containsKey(brokerId);
     }
 
     /** The brokers for which {@link #isSuspected} holds. */
     public Set<Integer> suspected() {
-        return new TreeSet<>(suspected);
+        return new TreeSet<>(suspected.keySet());
+    }
+
+    /** The registration of a live broker, or of a suspected one that still has it. */
+    public Optional<BrokerRegistration> registration(int brokerId) {
+        return broker(brokerId).or(() -> suspected.getOrDefault(brokerId, Optional.empty()));
+    }
+
+    /** All that {@link #registration} returns, ascending by id. */
+    public List<BrokerRegistration> registrations() {
+        return Stream.concat(
+                        brokers.values().stream(), suspected.values().stream().flatMap(Optional::stream))
+                .sorted(Comparator.comparingInt(BrokerRegistration::id))
+                .toList();
+    }
+
+    /**
+     * The brokers that metadata lists, by id: the live ones, and the suspected ones that still lead a partition. Clients may reach a
+     * broker that the other nodes cannot.
+     */
+    public SortedMap<Integer, BrokerRegistration> brokersInMetadata() {
+        SortedMap<Integer, BrokerRegistration> listed = listedBrokers;
+        if (listed == null) {
+            SortedMap<Integer, BrokerRegistration> found = brokers();
+            suspected.values().stream()
+                    .flatMap(Optional::stream)
+                    .filter(broker -> leadsAny(broker.id()))
+                    .forEach(broker -> found.put(broker.id(), broker));
+            listed = Collections.unmodifiableSortedMap(found);
+            listedBrokers = listed;
+        }
+        return listed;
+    }
+
+    private boolean leadsAny(int brokerId) {
+        for (String name : topicsByBroker.getOrDefault(brokerId, HashTreePSet.empty())) {
+            TopicImage topic = topics.get(name);
+            for (int number = 0; number < topic.partitionCount(); number++) {
+                if (topic.state(number).leader() == brokerId && !isBeingDeleted(name)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether the controller's node has seen this broker alive. A node that starts after a whole cluster has stopped finds
+     * registrations and sessions of brokers that may never return.
+     */
+    public boolean isConfirmed(int brokerId) {
+        return knowledge.unconfirmed().isEmpty() || !knowledge.unconfirmed().contains(brokerId);
+    }
+
+    /**
+     * The live brokers that respond to no witness, and that are not suspected because they may serve clients behind a cut. They would
+     * learn of no decision.
+     */
+    public Set<Integer> unreachable() {
+        return knowledge.unreachable();
+    }
+
+    /** The brokers with replicas for which {@link #isConfirmed} does not hold. */
+    public Set<Integer> unconfirmed() {
+        return new TreeSet<>(knowledge.unconfirmed());
     }
 
     /** Whether this broker is live and its replica of the partition is not in a failed log directory. */
@@ -275,7 +348,7 @@ public final class ClusterImage {
         return operations().marks();
     }
 
-    /** Who may lead the partition besides, or despite, its ISR. */
+    /** What an election of the partition has to respect besides its ISR. */
     public LeaderClaims claims(PartitionId partition) {
         return knowledge.claims(partition);
     }

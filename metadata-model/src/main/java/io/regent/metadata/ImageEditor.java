@@ -2,6 +2,7 @@ package io.regent.metadata;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ public final class ImageEditor {
     private PMap<TopicId, String> topicNames;
     private PMap<Integer, PSet<String>> topicsByBroker;
     private ClusterWideState ledger;
-    private PSet<Integer> suspected;
+    private PMap<Integer, Optional<BrokerRegistration>> suspected;
     private PSet<Integer> shuttingDown;
     private PMap<Integer, PSet<PartitionId>> offlineReplicas;
     private ReplicaKnowledge knowledge;
@@ -116,9 +117,33 @@ public final class ImageEditor {
         return this;
     }
 
-    /** Replaces the set of suspected brokers. They are not among the live brokers. */
+    /**
+     * Replaces the set of suspected brokers. They are not among the live brokers.
+     *
+     * @param registrations of those that still have one
+     */
+    public ImageEditor setSuspected(Set<Integer> brokerIds, Collection<BrokerRegistration> registrations) {
+        Map<Integer, Optional<BrokerRegistration>> all = new TreeMap<>();
+        brokerIds.forEach(id -> all.put(id, Optional.empty()));
+        registrations.forEach(broker -> all.replace(broker.id(), Optional.of(broker)));
+        suspected = HashTreePMap.from(all);
+        return this;
+    }
+
+    /** Replaces the set of suspected brokers by some that have no registration. */
     public ImageEditor setSuspected(Set<Integer> brokerIds) {
-        suspected = HashTreePSet.from(brokerIds);
+        return setSuspected(brokerIds, List.of());
+    }
+
+    /** Replaces the set of {@link ClusterImage#unreachable} brokers. */
+    public ImageEditor setUnreachable(Set<Integer> brokerIds) {
+        knowledge = knowledge.withUnreachable(HashTreePSet.from(brokerIds));
+        return this;
+    }
+
+    /** Replaces the set of brokers for which {@link ClusterImage#isConfirmed} does not hold. */
+    public ImageEditor setUnconfirmed(Set<Integer> brokerIds) {
+        knowledge = knowledge.withUnconfirmed(HashTreePSet.from(brokerIds));
         return this;
     }
 
@@ -336,16 +361,6 @@ public final class ImageEditor {
         return this;
     }
 
-    /** Whether the broker is live, and has reported that it cannot serve this replica; edits included. */
-    public boolean isReplicaOffline(int brokerId, PartitionId partition) {
-        return offlineReplicas.getOrDefault(brokerId, HashTreePSet.empty()).contains(partition);
-    }
-
-    /** Whether this broker is suspected, edits included. */
-    public boolean isSuspected(int brokerId) {
-        return suspected.contains(brokerId);
-    }
-
     /** Sets the progress of a topic's deletion. */
     public ImageEditor putDeletion(String topic, TopicDeletion deletion) {
         ledger = ledger.withDeletions(ledger.deletions().plus(topic, deletion));
@@ -450,7 +465,7 @@ public final class ImageEditor {
 
     /** Whether this broker is live or suspected; edits included. */
     public boolean isRegistered(int brokerId) {
-        return brokers.containsKey(brokerId) || suspected.contains(brokerId);
+        return brokers.containsKey(brokerId) || suspected.containsKey(brokerId);
     }
 
     /** The live broker of this id, edits included. */

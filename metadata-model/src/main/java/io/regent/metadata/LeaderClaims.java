@@ -1,30 +1,40 @@
 package io.regent.metadata;
 
 /**
- * What a partition's ISR does not say about who may lead it. Most partitions have {@link #NONE}. Immutable.
+ * What a partition's ISR does not say about who may lead it. Claims entitle no replica to lead; they only make an election wait or
+ * compare logs. Most partitions have {@link #NONE}. Immutable.
  *
- * @param eligible replicas that left the ISR while it was below {@code min.insync.replicas}. They have every record that was
- *     acknowledged with acks=all (KIP-966)
- * @param recent those of {@code eligible} that left on suspicion, and that Apache Kafka would still have in the ISR
- * @param doubtful replicas that were in the ISR or recent, and may lack records now, usually after a restart without a clean
- *     stop. They lead only after logs were compared. A partition with a leader has none of them in its ISR
+ * @param kafkaIsr the ISR that Apache Kafka's controller would have, if that differs from the state's; otherwise empty. Kafka removes a
+ *     failed replica only when its session ends. The replica that was alive last is the first
+ * @param doubtful the members of the ISR that have restarted after a crash, and so may lack records
  */
-public record LeaderClaims(Replicas eligible, Replicas recent, Replicas doubtful) {
+public record LeaderClaims(Replicas kafkaIsr, Replicas doubtful) {
 
     /** The ISR says everything. */
-    public static final LeaderClaims NONE = new LeaderClaims(Replicas.NONE, Replicas.NONE, Replicas.NONE);
+    public static final LeaderClaims NONE = new LeaderClaims(Replicas.NONE, Replicas.NONE);
 
-    /** Drops from {@code recent} what is not eligible. */
-    public LeaderClaims {
-        recent = recent.filter(eligible::contains);
+    /** The claims of a partition with this state. They leave out what the state says. */
+    public static LeaderClaims of(PartitionState state, Replicas kafkaIsr, Replicas doubtful) {
+        boolean isImplied =
+                kafkaIsr.isEmpty() || (kafkaIsr.get(0) == state.lastLeader() && kafkaIsr.hasSameIds(state.isr()));
+        return new LeaderClaims(isImplied ? Replicas.NONE : kafkaIsr, doubtful.filter(state.isr()::contains));
     }
 
     public boolean isEmpty() {
-        return eligible.isEmpty() && doubtful.isEmpty();
+        return kafkaIsr.isEmpty() && doubtful.isEmpty();
     }
 
-    /** The claims with only these replicas eligible. */
-    public LeaderClaims withEligible(Replicas replicas) {
-        return new LeaderClaims(replicas, recent, doubtful);
+    /** The ISR that Kafka would have beside this state, also if it is the same. It has every replica that a leader has added. */
+    public Replicas kafkaIsr(PartitionState state) {
+        if (kafkaIsr.isEmpty()) {
+            return Replicas.of(state.lastLeader()).union(state.isr());
+        }
+        return state.hasLeader() ? kafkaIsr.union(state.isr()) : kafkaIsr;
+    }
+
+    /** The claims after a change that Kafka would make too, as when the leader removes a replica that lags. */
+    public LeaderClaims afterChange(PartitionState before, PartitionState after) {
+        Replicas left = before.isr().without(after.isr());
+        return of(after, kafkaIsr.isEmpty() ? kafkaIsr : kafkaIsr(after).without(left), doubtful);
     }
 }

@@ -5,15 +5,17 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The search for the longest log of a partition without a leader. Not stored: a new term starts over. Immutable.
+ * The comparison of the logs of a partition without a leader. Not stored: a new term starts over. Immutable.
  *
  * <p>The controller has no clock, so times are ticks: it counts the steps that work on any comparison.
  *
  * @param sinceTick when it began
  * @param ordered whether an operator requested an unclean election
- * @param probes by broker id
  */
-public record LogComparison(long sinceTick, boolean ordered, PMap<Integer, Probe> probes) {
+public record LogComparison(long sinceTick, boolean ordered, PMap<Subject, Probe> probes) {
+
+    /** What a probe is about: a broker's log below a limit, as in {@link LogQuestion}. */
+    public record Subject(int brokerId, long limit) {}
 
     /**
      * The query to one registration of a broker.
@@ -26,10 +28,6 @@ public record LogComparison(long sinceTick, boolean ordered, PMap<Integer, Probe
         public static Probe queried(long brokerEpoch, long tick) {
             return new Probe(brokerEpoch, tick, Optional.empty(), tick);
         }
-
-        public Probe responded(LogEnd found, long tick) {
-            return new Probe(brokerEpoch, queryTick, Optional.of(found), tick);
-        }
     }
 
     public static LogComparison begin(long tick) {
@@ -40,11 +38,22 @@ public record LogComparison(long sinceTick, boolean ordered, PMap<Integer, Probe
         return new LogComparison(sinceTick, true, probes);
     }
 
-    public Optional<Probe> probe(int brokerId) {
-        return Optional.ofNullable(probes.get(brokerId));
+    public Optional<Probe> probe(Subject subject) {
+        return Optional.ofNullable(probes.get(subject));
     }
 
-    public LogComparison with(int brokerId, Probe probe) {
-        return new LogComparison(sinceTick, ordered, probes.plus(brokerId, probe));
+    public LogComparison with(Subject subject, Probe probe) {
+        return new LogComparison(sinceTick, ordered, probes.plus(subject, probe));
+    }
+
+    /** The comparison with a broker's response; empty if that is to a query that a later one has replaced. */
+    public Optional<LogComparison> responded(int brokerId, long brokerEpoch, long queryTick, LogEnd end, long tick) {
+        // A step asks a broker at most one question about a partition, so at most one probe matches.
+        return probes.entrySet().stream()
+                .filter(each -> each.getKey().brokerId() == brokerId
+                        && each.getValue().brokerEpoch() == brokerEpoch
+                        && each.getValue().queryTick() == queryTick)
+                .findAny()
+                .map(each -> with(each.getKey(), new Probe(brokerEpoch, queryTick, Optional.of(end), tick)));
     }
 }

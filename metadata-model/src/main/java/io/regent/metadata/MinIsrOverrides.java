@@ -25,7 +25,7 @@ public record MinIsrOverrides(OptionalInt all, Map<Integer, Integer> byBroker) {
         return own == null ? all : OptionalInt.of(own);
     }
 
-    /** The value in a configuration. An invalid one counts as 1, which makes no replica eligible. */
+    /** The value in a configuration. An invalid one counts as 1. */
     public static OptionalInt in(Map<String, String> config) {
         String value = config.get(KEY);
         try {

@@ -41,17 +41,55 @@ record BrokerChanges(ControllerSettings settings, Term term) {
                 changedBrokers.add(seen.id());
             }
         }
-        builder.edit().setSuspected(event.suspected());
+        builder.edit()
+                .setSuspected(event.suspected(), event.suspectedRegistrations())
+                .setUnreachable(event.unreachable());
+        now.unreachable().stream()
+                .filter(id -> !event.unreachable().contains(id))
+                .forEach(changedBrokers::add);
+        // A broker that restarts with a wrong address is never live again, but it may have lost records all the same.
+        List<BrokerRegistration> registered = new ArrayList<>(arrived);
+        for (BrokerRegistration seen : event.suspectedRegistrations()) {
+            if (!now.registration(seen.id()).equals(Optional.of(seen))) {
+                registered.add(seen);
+                changedBrokers.add(seen.id());
+            }
+        }
         now.suspected().stream().filter(id -> !builder.edit().isRegistered(id)).forEach(changedBrokers::add);
-        Restarts restarts = Restarts.among(arrived, now.knownBrokers());
-        if (!arrived.isEmpty()) {
+        Restarts restarts = Restarts.among(registered, now.knownBrokers());
+        builder.edit().setUnconfirmed(unconfirmed(now, event, restarts));
+        if (!registered.isEmpty()) {
             restarts.handle(builder, builder.image());
-            builder.queryUnknownSettings(arrived);
+            builder.queryUnknownSettings(arrived, builder.image());
             new ClusterProtocol(settings, term).brokersArrived(builder, now, arrived);
         }
         new PartitionStateDecider(builder, settings, restarts).decideAllOf(changedBrokers);
         TopicDeletions.brokersGone(builder, now);
         return builder.build();
+    }
+
+    /**
+     * A broker that registers is alive. But if several brokers have failed since the last observation, nobody knows which was alive
+     * last, so any of them may be the one that Kafka keeps in an ISR.
+     */
+    private static Set<Integer> unconfirmed(ClusterImage now, Event.BrokersObserved event, Restarts restarts) {
+        Set<Integer> unconfirmed = now.unconfirmed();
+        Set<Integer> failed = new TreeSet<>(now.brokers().keySet());
+        failed.removeAll(event.suspected());
+        for (BrokerRegistration broker : event.brokers()) {
+            if (!now.isLive(broker.id(), broker.epoch())) {
+                unconfirmed.remove(broker.id());
+            }
+            if (restarts.hasCrashed(broker.id())) {
+                failed.add(broker.id());
+            } else {
+                failed.remove(broker.id());
+            }
+        }
+        if (failed.size() > 1) {
+            unconfirmed.addAll(failed);
+        }
+        return unconfirmed;
     }
 
     /** Brokers have lost log directories: each is sent a LeaderAndIsr of all its replicas, and its response names those that are gone. */

@@ -5,13 +5,12 @@ import io.regent.controller.event.Event;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.Collection;
 
 /**
  * Configurations were changed under {@code /config}: the image learns them, and where unclean elections have become
- * allowed, partitions that wait for a leader get one, as in Kafka. Replicas stop being eligible where {@code min.insync.replicas} falls. Pure.
+ * allowed, partitions that wait for a leader get one, as in Kafka. Suspected replicas leave the ISRs that have enough members without them. Pure.
  */
 record ConfigUpdates(ControllerSettings settings, Term term) {
 
@@ -41,7 +40,7 @@ record ConfigUpdates(ControllerSettings settings, Term term) {
     private Decision electWhereAllowed(ClusterImage before, ClusterImage now, Collection<String> topics) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
-        now.partitionsWithClaims().forEach(partition -> dropEligibleIfLowered(builder, before, now, partition));
+        decider.decideAllOf(now.suspected());
         for (String name : topics.stream().sorted().toList()) {
             boolean becameAllowed = UncleanElection.isAllowed(now, name, settings)
                     && !UncleanElection.isAllowed(before, name, settings);
@@ -53,16 +52,5 @@ record ConfigUpdates(ControllerSettings settings, Term term) {
             }
         }
         return builder.build();
-    }
-
-    /** Also without a leader: the last one may have seen the change before the controller did, and acknowledged records alone. */
-    private static void dropEligibleIfLowered(
-            DecisionBuilder builder, ClusterImage before, ClusterImage now, PartitionId partition) {
-        boolean isLowered = now.state(partition).isr().stream()
-                .anyMatch(id -> MinIsr.on(id, partition.topic(), now, now.knownBrokers())
-                        < MinIsr.on(id, partition.topic(), before, now.knownBrokers()));
-        if (isLowered) {
-            builder.edit().setClaims(partition, now.claims(partition).withEligible(Replicas.NONE));
-        }
     }
 }

@@ -70,11 +70,18 @@ record ControlledShutdown(Term term) {
             return;
         }
         if (state.leader() == brokerId) {
-            IntPredicate eligible = id -> image.isReplicaEligible(id, partition);
+            IntPredicate trusted = id -> image.isReplicaEligible(id, partition)
+                    && !image.claims(partition).doubtful().contains(id);
             Optional<LeaderElection.Result> other = LeaderElection.controlledShutdown(
-                    image.marks().leaderOrder(builder.assignment(partition).replicas()), state, eligible);
-            other.ifPresent(result -> builder.elect(partition, result));
+                    image.marks().leaderOrder(builder.assignment(partition).replicas()), state, trusted);
+            // Until the successor has responded, it may be the registration of a broker that is gone. See KafkaIsr.
+            other.map(result -> image.isConfirmed(result.leader())
+                            ? result
+                            : new LeaderElection.Result(
+                                    result.leader(), state.isr(), result.recovery(), result.reason()))
+                    .ifPresent(result -> builder.elect(partition, result));
         } else if (state.hasLeader()
+                && image.isConfirmed(state.leader())
                 && state.isr().contains(brokerId)
                 && state.isr().size() > 1) {
             builder.elect(

@@ -30,7 +30,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
 
 /**
  * Builds the decision of one step: the next image, and the reasons for its changes. However often a partition is decided in
@@ -48,11 +47,11 @@ final class DecisionBuilder {
     private final WarningList partitionWarnings = new WarningList();
     private final SortedSet<Integer> restarted = new TreeSet<>();
     private final SortedSet<Integer> settingsQueries = new TreeSet<>();
-    private final SortedMap<Integer, SortedSet<PartitionId>> logEndQueries = new TreeMap<>();
+    private final SortedMap<Integer, SortedMap<PartitionId, Long>> logEndQueries = new TreeMap<>();
 
     private Optional<Throttles> throttles = Optional.empty();
 
-    /** Whether a comparison has begun to wait, for absent replicas or for responses. */
+    /** Whether a wait has begun: for absent replicas, for responses, or for a replica to return to the ISR. */
     private boolean needsTimeout;
 
     DecisionBuilder(ClusterImage base, Term term) {
@@ -87,6 +86,11 @@ final class DecisionBuilder {
         setState(partition, after);
         if (after.hasLeader()) {
             endComparison(partition);
+            // The partition may have lost its leader earlier in this step, which nobody gets to see.
+            if (!changes.isEmpty()
+                    && changes.getLast().equals(new Decision.Change(partition, Reason.NO_ELIGIBLE_REPLICA))) {
+                changes.removeLast();
+            }
         }
         changes.add(new Decision.Change(partition, result.reason()));
     }
@@ -94,42 +98,34 @@ final class DecisionBuilder {
     /** Sets an ISR that the leader requested: the leader epoch stays. */
     void changeIsr(PartitionId partition, Replicas isr, LeaderRecovery recovery) {
         PartitionState after = editor.state(partition).withIsr(isr, recovery, term.epoch());
-        editor.setClaims(partition, ClaimRules.afterJoining(claims(partition), isr));
         setState(partition, after);
         changes.add(new Decision.Change(partition, Reason.ISR_CHANGED));
     }
 
     private void setState(PartitionId partition, PartitionState after) {
-        Replicas left = editor.state(partition).isr().without(after.isr());
+        LeaderClaims claims = claims(partition);
+        if (!claims.isEmpty()) {
+            editor.setClaims(partition, claims.afterChange(editor.state(partition), after));
+        }
         editor.setState(partition, after);
-        updateClaims(partition, after, left);
     }
 
     LeaderClaims claims(PartitionId partition) {
         return editor.claims(partition);
     }
 
-    /** Drops the claims of the partition that no longer hold, as after a change of {@code min.insync.replicas}. */
-    void checkClaims(PartitionId partition) {
-        if (!claims(partition).isEmpty() && state(partition).exists()) {
-            updateClaims(partition, state(partition), Replicas.NONE);
+    /** Sets the claims of a partition whose state is decided. See {@link QueryResponses#timedOut} for the wait that this may begin. */
+    void setClaims(PartitionId partition, LeaderClaims claims) {
+        Replicas before = editor.base().claims(partition).kafkaIsr();
+        editor.setClaims(partition, claims);
+        long lagWaitTick = editor.comparisons().lagWaitTick();
+        if (!claims.kafkaIsr().isEmpty()
+                && lagWaitTick != tick()
+                && editor.broker(state(partition).leader()).isPresent()
+                && (lagWaitTick == 0 || !before.containsAll(claims.kafkaIsr()))) {
+            needsTimeout = true;
+            editor.setComparisons(editor.comparisons().withLagWait(tick()));
         }
-    }
-
-    /** Without a leader nothing is acknowledged, so the claims stay as they are. */
-    private void updateClaims(PartitionId partition, PartitionState state, Replicas left) {
-        LeaderClaims claims = claims(partition);
-        if (!state.hasLeader() || (left.isEmpty() && claims.isEmpty())) {
-            return;
-        }
-        Replicas replicas = assignment(partition).replicas();
-        int minIsr = Math.min(
-                replicas.size(), MinIsr.on(state.leader(), partition.topic(), editor.base(), editor.knownBrokers()));
-        if (claims.isEmpty() && state.isr().size() >= minIsr) {
-            return;
-        }
-        IntPredicate keepsLog = id -> replicas.contains(id) && !editor.isReplicaOffline(id, partition);
-        editor.setClaims(partition, ClaimRules.afterChange(claims, state, left, minIsr, keepsLog, editor::isSuspected));
     }
 
     /** Replaces the known brokers, as those of this term. */
@@ -159,31 +155,27 @@ final class DecisionBuilder {
         }
     }
 
-    /** Has a live broker report where its log of the partition ends. */
-    void queryLogEnd(int brokerId, PartitionId partition) {
+    /** Has a live broker report where its log of the partition ends, below a limit as in {@link LogQuestion}. */
+    void queryLogEnd(int brokerId, PartitionId partition, long limit) {
         needsTimeout = true;
-        logEndQueries.computeIfAbsent(brokerId, id -> new TreeSet<>()).add(partition);
+        logEndQueries.computeIfAbsent(brokerId, id -> new TreeMap<>()).put(partition, limit);
     }
 
-    /** Has a live broker report its settings. */
-    void querySettings(int brokerId) {
-        settingsQueries.add(brokerId);
-    }
-
-    /** Queries the settings of each live broker whose settings are not known. */
-    void queryUnknownSettings(Collection<BrokerRegistration> live) {
+    /** Queries the settings of each of these live brokers whose settings are not known, or that the response has to confirm. */
+    void queryUnknownSettings(Collection<BrokerRegistration> live, ClusterImage image) {
         live.stream()
                 .map(BrokerRegistration::id)
-                .filter(id -> editor.knownBrokers().minIsr(id) == KnownBrokers.UNKNOWN_MIN_ISR)
-                .forEach(this::querySettings);
+                .filter(id ->
+                        editor.knownBrokers().minIsr(id) == KnownBrokers.UNKNOWN_MIN_ISR || !image.isConfirmed(id))
+                .forEach(settingsQueries::add);
     }
 
     private List<BrokerQuery> queries() {
         List<BrokerQuery> queries = new ArrayList<>();
         logEndQueries.forEach((id, partitions) -> {
             SortedMap<PartitionId, LogQuestion> questions = new TreeMap<>();
-            partitions.forEach(partition ->
-                    questions.put(partition, new LogQuestion(state(partition).leaderEpoch(), LogQuestion.NO_LIMIT)));
+            partitions.forEach((partition, limit) ->
+                    questions.put(partition, new LogQuestion(state(partition).leaderEpoch(), limit)));
             queries.add(
                     new BrokerQuery.LogEnds(id, editor.broker(id).orElseThrow().epoch(), tick(), questions));
         });

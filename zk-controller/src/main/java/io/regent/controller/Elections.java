@@ -1,6 +1,7 @@
 package io.regent.controller;
 
 import io.regent.controller.decision.Decision;
+import io.regent.controller.decision.Reason;
 import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.event.ControllerRequests.ElectionType;
 import io.regent.controller.event.ControllerResponse;
@@ -12,6 +13,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.Map;
 import java.util.Optional;
@@ -107,22 +109,28 @@ record Elections(ControllerSettings settings, Term term) {
                     ErrorCode.ELECTION_NOT_NEEDED, "Broker " + state.leader() + " is already the leader.");
         }
         decider.decide(partition);
-        if (state.exists() && !builder.state(partition).hasLeader()) {
-            LongestLogElection election = new LongestLogElection(builder, now, settings, partition);
-            if (!election.suspects().isEmpty()) {
-                return Outcome.refused(
-                        ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                        "Brokers " + election.suspects()
-                                + " have all records and may still be alive. Retry after their ZooKeeper sessions have expired.");
+        if (state.exists() && !now.isLive(builder.state(partition).leader()) && hasLiveReplica(now, partition)) {
+            PartitionState decided = builder.state(partition);
+            if (decided.hasLeader()) {
+                // The operator replaces a suspected leader, which may be alive.
+                Replicas isr = Replicas.of(decided.leader()).union(decided.isr());
+                builder.elect(
+                        partition,
+                        new LeaderElection.Result(
+                                PartitionState.NO_LEADER, isr, decided.recovery(), Reason.NO_ELIGIBLE_REPLICA));
             }
-            election.advance(true);
+            new LogElection(builder, now, settings, partition).advance(true);
             // The new leader may be all that a reassignment waited for.
             decider.progress(partition);
         }
-        return builder.state(partition).hasLeader()
+        return now.isLive(builder.state(partition).leader())
                         || builder.edit().comparisons().of(partition).isPresent()
                 ? Outcome.OK
                 : PendingElections.noReplicaAvailable(now, partition);
+    }
+
+    private static boolean hasLiveReplica(ClusterImage now, PartitionId partition) {
+        return now.assignment(partition).replicas().stream().anyMatch(id -> now.isReplicaEligible(id, partition));
     }
 
     /** The election of the preferred replica, if it is possible. */

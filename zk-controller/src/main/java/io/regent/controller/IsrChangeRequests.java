@@ -10,7 +10,6 @@ import io.regent.controller.event.Event;
 import io.regent.controller.event.Outcome;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
@@ -30,7 +29,10 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
 
     Decision requested(ClusterImage now, ControllerRequests.AlterPartition request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        if (!now.isLive(request.brokerId(), request.brokerEpoch())) {
+        // A suspected broker that still leads may reach the controller, although the controller cannot reach it.
+        if (now.registration(request.brokerId())
+                .filter(broker -> broker.epoch() == request.brokerEpoch())
+                .isEmpty()) {
             return refusedWhole(
                     builder,
                     request,
@@ -101,8 +103,10 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         learned.build().forEach(partition -> {
             builder.announceState(partition);
-            // The ISR may have been large enough for a while.
-            builder.edit().setClaims(partition, LeaderClaims.NONE);
+            builder.edit()
+                    .setClaims(
+                            partition,
+                            now.claims(partition).afterChange(now.state(partition), builder.state(partition)));
             decider.decide(partition);
         });
         event.notifications().forEach(builder::deleteZnode);
@@ -156,7 +160,8 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
                     change, state.leader() == brokerId ? unblockLeader(builder, request, partition, outcome) : outcome);
         }
         builder.changeIsr(partition, change.isr(), change.recovery());
-        decider.progress(partition);
+        // With a new member the ISR may do without a suspected one.
+        decider.decide(partition);
         return new ControllerResponse.AlteredPartition(
                 change.topic(), change.partition(), Outcome.OK, builder.state(partition));
     }
@@ -270,7 +275,7 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
                     change.topic().isById() ? ErrorCode.INELIGIBLE_REPLICA : ErrorCode.OPERATION_NOT_ATTEMPTED;
             return Outcome.refused(error, "Replicas " + ineligible + " are offline or shutting down.");
         }
-        Replicas restarted = isr.filter(id -> id != brokerId && !isRegisteredAs(now, id, change));
+        Replicas restarted = isr.filter(id -> id != brokerId && now.isLive(id) && !isRegisteredAs(now, id, change));
         if (!restarted.isEmpty()) {
             return Outcome.refused(
                     ErrorCode.INELIGIBLE_REPLICA,

@@ -23,13 +23,6 @@ final class LeaderElection {
                 : Optional.of(new Result(isr.get(0), isr, LeaderRecovery.RECOVERED, Reason.NEW_PARTITION));
     }
 
-    /** A leader out of the ISR, so that no committed record is lost; members that may not lead leave the ISR. */
-    static Optional<Result> clean(Replicas replicas, PartitionState state, IntPredicate eligible) {
-        Replicas isr = state.isr().filter(id -> replicas.contains(id) && eligible.test(id));
-        Reason reason = state.hasLeader() ? Reason.LEADER_GONE : Reason.LEADER_BACK;
-        return firstOf(replicas, isr::contains).map(leader -> new Result(leader, isr, state.recovery(), reason));
-    }
-
     /** The preferred replica, when it may lead and is in sync; the ISR stays. */
     static Optional<Result> preferred(Replicas replicas, PartitionState state, IntPredicate eligible) {
         int preferred = replicas.get(0);
@@ -44,27 +37,20 @@ final class LeaderElection {
                 .map(leader -> new Result(leader, state.isr(), state.recovery(), Reason.MAINTENANCE));
     }
 
-    /** Another leader in the place of brokers that shut down; these leave the ISR. */
-    static Optional<Result> controlledShutdown(Replicas replicas, PartitionState state, IntPredicate eligible) {
-        return clean(replicas, state, eligible)
-                .map(r -> new Result(r.leader(), r.isr(), r.recovery(), Reason.CONTROLLED_SHUTDOWN));
+    /** Another member of the ISR in the place of a leader that shuts down, and that leaves the ISR. */
+    static Optional<Result> controlledShutdown(Replicas replicas, PartitionState state, IntPredicate trusted) {
+        Replicas isr = state.isr().without(state.leader());
+        return firstOf(replicas, trusted.and(isr::contains))
+                .map(leader -> new Result(leader, isr, state.recovery(), Reason.CONTROLLED_SHUTDOWN));
     }
 
-    /** The leader stays if it may, else another member of the ISR leads; brokers that are no longer replicas leave the ISR. */
-    static Optional<Result> reassigned(
-            Replicas replicas, PartitionState state, IntPredicate eligible, IntPredicate online, Reason reason) {
+    /** The leader stays if it is still a replica, else another member of the ISR leads; brokers that are no longer replicas leave the ISR. */
+    static Optional<Result> reassigned(Replicas replicas, PartitionState state, IntPredicate trusted, Reason reason) {
         Replicas members = state.isr().filter(replicas::contains);
-        if (members.contains(state.leader()) && online.test(state.leader())) {
-            return Optional.of(new Result(state.leader(), members, state.recovery(), reason));
-        }
-        return clean(replicas, state, eligible).map(r -> new Result(r.leader(), r.isr(), r.recovery(), reason));
-    }
-
-    /** No leader. The ISR stays, as each of its members had every committed record. */
-    static Result nobody(Replicas replicas, PartitionState state) {
-        Replicas members = state.isr().filter(replicas::contains);
-        Replicas isr = members.isEmpty() ? state.isr() : members;
-        return new Result(PartitionState.NO_LEADER, isr, state.recovery(), Reason.NO_ELIGIBLE_REPLICA);
+        Optional<Integer> leader = members.contains(state.leader())
+                ? Optional.of(state.leader())
+                : firstOf(replicas, trusted.and(members::contains));
+        return leader.map(id -> new Result(id, members, state.recovery(), reason));
     }
 
     private static Optional<Integer> firstOf(Replicas replicas, IntPredicate wanted) {

@@ -13,12 +13,10 @@ public final class MinIsr {
 
     private MinIsr() {}
 
-    /**
-     * The topic's own setting; without one what {@code /config/brokers} says, then the broker's static setting. Where that is not
-     * known it is 1: a value that is too low only makes fewer replicas eligible, while one that is too high would lose records.
-     */
-    static int on(int brokerId, String topic, ClusterImage image, KnownBrokers known) {
-        return on(brokerId, topic, image, () -> known.minIsr(brokerId));
+    /** The topic's own setting; without one what {@code /config/brokers} says, then the broker's static setting. Empty if that is not known. */
+    static OptionalInt on(int brokerId, String topic, ClusterImage image, KnownBrokers known) {
+        int minIsr = on(brokerId, topic, image, () -> known.minIsr(brokerId));
+        return minIsr == KnownBrokers.UNKNOWN_MIN_ISR ? OptionalInt.empty() : OptionalInt.of(minIsr);
     }
 
     private static int on(int brokerId, String topic, ClusterImage image, IntSupplier staticSetting) {
@@ -26,14 +24,13 @@ public final class MinIsr {
                 .map(TopicImage::config)
                 .map(MinIsrOverrides::in)
                 .orElse(OptionalInt.empty());
-        return own.orElseGet(
-                () -> image.minIsrOverrides().on(brokerId).orElseGet(() -> Math.max(1, staticSetting.getAsInt())));
+        return own.orElseGet(() -> image.minIsrOverrides().on(brokerId).orElseGet(staticSetting));
     }
 
     /** The highest setting on any of these brokers, since each of them may come to lead. Not capped by the number of replicas. */
     public static int highest(Replicas brokers, String topic, ClusterImage image) {
         return brokers.stream()
-                .map(id -> on(id, topic, image, () -> assumedSetting(id, image.knownBrokers())))
+                .map(id -> Math.max(1, on(id, topic, image, () -> assumedSetting(id, image.knownBrokers()))))
                 .max()
                 .orElse(1);
     }

@@ -2,9 +2,7 @@ package io.regent.controller;
 
 import io.regent.controller.decision.Reason;
 import io.regent.metadata.Assignment;
-import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
@@ -12,7 +10,6 @@ import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,10 +33,6 @@ final class PartitionStateDecider {
         this(builder, settings, Restarts.NONE);
     }
 
-    /**
-     * @param restarts these brokers lose their leaders and their places in ISRs. After a clean stop they may lead where no other
-     *     member of the ISR can
-     */
     PartitionStateDecider(DecisionBuilder builder, ControllerSettings settings, Restarts restarts) {
         this.builder = builder;
         this.settings = settings;
@@ -58,26 +51,19 @@ final class PartitionStateDecider {
         if (state.isUnreadable()) {
             return;
         }
-        builder.checkClaims(partition);
         if (!state.exists()) {
             LeaderElection.first(leaderOrder(replicas), eligible(partition))
                     .ifPresent(first -> builder.elect(partition, first));
-        } else if (isLeaderOnline(partition, replicas, state)) {
-            shrinkIsr(partition, replicas, state);
         } else {
-            elect(partition, replicas, state);
+            decideLeaderAndIsr(partition);
         }
         progress(partition);
-        confirmLeader(partition);
     }
 
-    /** Claims that stand only until the leader has responded need a request to it. */
-    private void confirmLeader(PartitionId partition) {
-        LeaderClaims claims = builder.claims(partition);
-        if (!claims.isEmpty()
-                && builder.state(partition).hasLeader()
-                && !claims.equals(ClaimRules.afterLeaderResponded(claims, image::isSuspected))) {
-            builder.querySettings(builder.state(partition).leader());
+    private void decideLeaderAndIsr(PartitionId partition) {
+        new LeaderAndIsrRules(builder, image, restarts, partition).apply();
+        if (!builder.state(partition).hasLeader()) {
+            new LogElection(builder, image, settings, partition).advance(false);
         }
     }
 
@@ -105,7 +91,7 @@ final class PartitionStateDecider {
         boolean online = !image.hasFailedLogDirectory()
                 && replicas.containsAll(isr)
                 && isr.stream().allMatch(image::isLive)
-                && replicas.stream().noneMatch(restarts::mayInclude);
+                && replicas.stream().noneMatch(restarts::hasCrashed);
         if (online) {
             onlineIsrs.put(isr, replicas);
         }
@@ -144,8 +130,9 @@ final class PartitionStateDecider {
             return;
         }
         Reason reason = next.isReassigning() ? Reason.REASSIGNING : Reason.REASSIGNED;
-        LeaderElection.reassigned(leaderOrder(replicas), state, trusted(partition), online(partition), reason)
-                .ifPresentOrElse(result -> builder.elect(partition, result), () -> elect(partition, replicas, state));
+        LeaderElection.reassigned(leaderOrder(replicas), state, trusted(partition), reason)
+                .ifPresent(result -> builder.elect(partition, result));
+        decideLeaderAndIsr(partition);
     }
 
     /** With its former order, the next term would take a reassignment that has ended for a running one: see {@link Reassigner#resume}. */
@@ -204,94 +191,6 @@ final class PartitionStateDecider {
                             partition,
                             assignment.withStopping(assignment.stopping().without(broker)));
         }
-    }
-
-    /** Elects a leader from the ISR. If there is none, the partition has no leader until its logs are compared. */
-    private void elect(PartitionId partition, Replicas replicas, PartitionState state) {
-        IntPredicate trusted = trusted(partition);
-        Optional<LeaderElection.Result> elected = LeaderElection.clean(
-                        leaderOrder(replicas), state, id -> trusted.test(id) && !restarts.includes(id, partition))
-                .or(() -> LeaderElection.clean(leaderOrder(replicas), state, trusted));
-        if (elected.isPresent()) {
-            builder.elect(partition, elected.get());
-            return;
-        }
-        LeaderElection.Result nobody = LeaderElection.nobody(replicas, state);
-        if (state.hasLeader() || !nobody.isr().equals(state.isr())) {
-            builder.elect(partition, nobody);
-        }
-        new LongestLogElection(builder, image, settings, partition).advance(false);
-    }
-
-    private boolean isLeaderOnline(PartitionId partition, Replicas replicas, PartitionState state) {
-        int leader = state.leader();
-        return state.hasLeader()
-                && replicas.contains(leader)
-                && state.isr().contains(leader)
-                && online(partition).test(leader);
-    }
-
-    private void shrinkIsr(PartitionId partition, Replicas replicas, PartitionState state) {
-        Replicas members = state.isr().filter(replicas::contains);
-        Replicas isr = members.filter(online(partition));
-        if (!isr.equals(state.isr())) {
-            Reason reason = members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_REPAIRED;
-            builder.elect(partition, new LeaderElection.Result(state.leader(), isr, state.recovery(), reason));
-            if (isr.size() == 1 && !isRegent(state.leader())) {
-                builder.edit()
-                        .setClaims(
-                                partition,
-                                ClaimRules.afterShrinkToUnwatchedLeader(
-                                        builder.claims(partition), members.filter(image::isSuspected)));
-            }
-        } else if (mayAddRestarted(partition, replicas, state)) {
-            builder.elect(
-                    partition,
-                    new LeaderElection.Result(state.leader(), isr, state.recovery(), Reason.FOLLOWER_RESTARTED));
-        } else if (mayHaveAddedLost(partition, replicas, state)) {
-            builder.elect(
-                    partition,
-                    new LeaderElection.Result(state.leader(), isr, state.recovery(), Reason.ISR_UNCONFIRMED));
-        }
-    }
-
-    /**
-     * Whether a follower that is lost in this step may be in the ISR in ZooKeeper, though not in the image. A leader that writes its ISR
-     * itself reports that up to a minute later. The write of the state then fails, and the next term decides on the true ISR.
-     */
-    private boolean mayHaveAddedLost(PartitionId partition, Replicas replicas, PartitionState state) {
-        return replicas.size() > state.isr().size()
-                && writesIsrItself(state.leader())
-                && replicas.without(state.isr()).stream()
-                        .anyMatch(id -> builder.edit().base().isReplicaOnline(id, partition)
-                                && !online(partition).test(id));
-    }
-
-    private boolean writesIsrItself(int brokerId) {
-        return image.broker(brokerId)
-                .filter(BrokerRegistration::hasProtocolBefore27)
-                .isPresent();
-    }
-
-    /**
-     * Whether the leader's request to add a follower may still be on its way although the follower has lost records since. Regent's
-     * leaders name broker epochs in it (KIP-903); Kafka's do not in ZooKeeper mode.
-     */
-    private boolean mayAddRestarted(PartitionId partition, Replicas replicas, PartitionState state) {
-        return replicas.size() > state.isr().size()
-                && replicas.stream()
-                        .anyMatch(id ->
-                                !state.isr().contains(id) && restarts.includesUnclean(id, partition) && isRegent(id))
-                && !isRegent(state.leader());
-    }
-
-    private boolean isRegent(int brokerId) {
-        return image.broker(brokerId).flatMap(BrokerRegistration::mark).isPresent();
-    }
-
-    /** Whether a replica is online and its broker has not restarted. */
-    private IntPredicate online(PartitionId partition) {
-        return id -> image.isReplicaOnline(id, partition) && !restarts.includes(id, partition);
     }
 
     /** Whether a replica may lead if it is in the ISR. */

@@ -5,10 +5,10 @@ import io.regent.controller.decision.Decision;
 import io.regent.controller.event.Event;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.LogComparison;
-import io.regent.metadata.LogEnd;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.PartitionId;
-import java.util.Optional;
+import io.regent.metadata.Replicas;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,7 +21,8 @@ record QueryResponses(ControllerSettings settings, Term term) {
         event.ends()
                 .forEach((partition, end) -> now.comparisons()
                         .of(partition)
-                        .flatMap(comparison -> responded(comparison, event, end, builder))
+                        .flatMap(comparison -> comparison.responded(
+                                event.brokerId(), event.brokerEpoch(), event.number(), end, builder.tick()))
                         .ifPresent(comparison -> {
                             builder.continueComparison(partition, comparison);
                             decider.decide(partition);
@@ -29,23 +30,30 @@ record QueryResponses(ControllerSettings settings, Term term) {
         return builder.build();
     }
 
-    /** Empty if the response is to an earlier query. */
-    private static Optional<LogComparison> responded(
-            LogComparison comparison, Event.LogEndsReceived event, LogEnd end, DecisionBuilder builder) {
-        return comparison
-                .probe(event.brokerId())
-                .filter(probe -> probe.brokerEpoch() == event.brokerEpoch() && probe.queryTick() == event.number())
-                .map(probe -> comparison.with(event.brokerId(), probe.responded(end, builder.tick())));
-    }
-
+    /**
+     * Ends the waits of comparisons. It also drops the claims of replicas that have been outside an ISR for the whole wait: Kafka's
+     * leader would have removed them by now, since they lag.
+     */
     Decision timedOut(ClusterImage now, Event.ComparisonsTimedOut event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         builder.edit().setComparisons(now.comparisons().expiredUpTo(event.tick()));
+        if (now.comparisons().lagWaitTick() != builder.edit().comparisons().lagWaitTick()) {
+            for (PartitionId partition : now.partitionsWithClaims()) {
+                int leader = now.state(partition).leader();
+                if (now.isLive(leader) && now.isConfirmed(leader)) {
+                    builder.edit()
+                            .setClaims(
+                                    partition,
+                                    new LeaderClaims(
+                                            Replicas.NONE, now.claims(partition).doubtful()));
+                }
+            }
+        }
         now.comparisons().partitions().forEach(new PartitionStateDecider(builder, settings)::decide);
         return builder.build();
     }
 
-    /** Stores the broker's settings. The response also shows that the broker is alive as the leader of its partitions. */
+    /** Stores the broker's settings. The response also confirms that the broker is alive. */
     Decision settings(ClusterImage now, Event.SettingsReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         if (!now.isLive(event.brokerId(), event.brokerEpoch())) {
@@ -57,11 +65,10 @@ record QueryResponses(ControllerSettings settings, Term term) {
             entries.put(event.brokerId(), new KnownBrokers.Entry(event.brokerEpoch(), event.minIsr()));
             builder.setKnownBrokers(entries);
         }
-        for (PartitionId partition : now.partitionsWithClaims()) {
-            if (now.state(partition).leader() == event.brokerId()) {
-                builder.edit()
-                        .setClaims(partition, ClaimRules.afterLeaderResponded(now.claims(partition), now::isSuspected));
-            }
+        Set<Integer> unconfirmed = now.unconfirmed();
+        if (unconfirmed.remove(event.brokerId()) || !now.suspected().isEmpty()) {
+            builder.edit().setUnconfirmed(unconfirmed);
+            new PartitionStateDecider(builder, settings).decideAllOf(Set.of(event.brokerId()));
         }
         return builder.build();
     }

@@ -3,70 +3,54 @@ package io.regent.controller;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.StateZxids;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
+import java.util.TreeSet;
 
-/** The live brokers that have re-registered, which the partition states do not reflect yet. Pure; used for one step. */
+/**
+ * The registrations that no controller has handled yet, and which of them follow a crash. A broker that has stopped cleanly, or has only
+ * registered again, has its whole log, so its restart changes no partition. Pure; used for one step.
+ */
 final class Restarts {
 
-    static final Restarts NONE = new Restarts(List.of(), KnownBrokers.NONE, (broker, partition) -> false);
+    static final Restarts NONE = new Restarts(List.of(), KnownBrokers.NONE, false);
 
-    private final SortedMap<Integer, BrokerRegistration> brokers = new TreeMap<>();
+    private final List<BrokerRegistration> unhandled;
     private final KnownBrokers known;
+    private final Set<Integer> crashed = new TreeSet<>();
 
-    /** Whether the partition's state was decided without knowledge of this registration. */
-    private final BiPredicate<BrokerRegistration, PartitionId> isNewTo;
-
-    private Restarts(
-            Collection<BrokerRegistration> live,
-            KnownBrokers known,
-            BiPredicate<BrokerRegistration, PartitionId> isNewTo) {
-        live.stream()
+    private Restarts(Collection<BrokerRegistration> registered, KnownBrokers known, boolean findsCrashes) {
+        this.unhandled = registered.stream()
                 .filter(broker -> !known.has(broker.id(), broker.epoch()))
-                .forEach(broker -> brokers.put(broker.id(), broker));
+                .toList();
         this.known = known;
-        this.isNewTo = isNewTo;
+        unhandled.stream()
+                .filter(broker -> findsCrashes && !isClean(broker))
+                .forEach(broker -> crashed.add(broker.id()));
     }
 
-    /** Within a term: those of these brokers that were not handled before, for all their partitions. */
+    /** Within a term, among the registrations that have appeared. */
     static Restarts among(Collection<BrokerRegistration> arrived, KnownBrokers known) {
-        return new Restarts(arrived, known, (broker, partition) -> true);
+        return new Restarts(arrived, known, true);
     }
 
     /**
-     * At a takeover. A controller that keeps no record of known brokers is assumed to have handled those that registered before it
-     * wrote a state.
+     * At a takeover. Without a record, as after a term of Kafka's controller, the registrations count as handled. Kafka's controller
+     * assumes the same, and the brokers may have served for months since they registered.
      */
-    static Restarts atTakeover(ClusterImage loaded, StateZxids written) {
-        KnownBrokers known = loaded.knownBrokers();
-        return new Restarts(loaded.brokers().values(), known, (broker, partition) -> {
-            PartitionState state = loaded.state(partition);
-            return !state.exists()
-                    || state.controllerEpoch() <= known.controllerEpoch()
-                    || written.isBefore(partition, broker.epoch());
-        });
-    }
-
-    /** Whether the broker may count as restarted for some partition. */
-    boolean mayInclude(int brokerId) {
-        return !brokers.isEmpty() && brokers.containsKey(brokerId);
-    }
-
-    /** Whether the broker counts as restarted for this partition. */
-    boolean includes(int brokerId, PartitionId partition) {
-        return mayInclude(brokerId) && isNewTo.test(brokers.get(brokerId), partition);
-    }
-
-    /** Whether the broker counts as restarted for this partition, and may have lost records. */
-    boolean includesUnclean(int brokerId, PartitionId partition) {
-        return includes(brokerId, partition) && !isClean(brokers.get(brokerId));
+    static Restarts atTakeover(ClusterImage loaded) {
+        return new Restarts(
+                loaded.registrations(),
+                loaded.knownBrokers(),
+                loaded.knownBrokers().isKept());
     }
 
     /** Only Regent's brokers say so. The epoch must match: a registration in between may have followed a crash. */
@@ -76,14 +60,19 @@ final class Restarts {
                 .isPresent();
     }
 
+    /** Whether the broker has restarted, and may have lost records. */
+    boolean hasCrashed(int brokerId) {
+        return !crashed.isEmpty() && crashed.contains(brokerId);
+    }
+
     /**
-     * Marks the replicas of unclean starts as doubtful, and makes the registrations known. The step must then decide all their
-     * partitions.
+     * Marks the replicas of the brokers that have crashed as doubtful, and makes the registrations known. The step must then decide all
+     * their partitions.
      */
     void handle(DecisionBuilder builder, ClusterImage image) {
         SortedMap<Integer, KnownBrokers.Entry> entries = new TreeMap<>(known.brokers());
-        for (BrokerRegistration broker : brokers.values()) {
-            if (handle(builder, image, broker)) {
+        for (BrokerRegistration broker : unhandled) {
+            if (!hasCrashed(broker.id()) || markDoubtful(builder, image, broker.id())) {
                 entries.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), KnownBrokers.UNKNOWN_MIN_ISR));
             }
         }
@@ -91,31 +80,32 @@ final class Restarts {
         builder.setKnownBrokers(entries);
     }
 
-    /** False if an unreadable znode may hide a replica of an unclean start, which the term after the repair must handle. */
-    private boolean handle(DecisionBuilder builder, ClusterImage image, BrokerRegistration broker) {
-        boolean isClean = isClean(broker);
-        boolean isRestarted = known.entry(broker.id()).isPresent();
+    /** Returns false if an unreadable znode may hide a replica. The term after its repair then has to handle the crash. */
+    private boolean markDoubtful(DecisionBuilder builder, ClusterImage image, int brokerId) {
+        boolean hasRunBefore = known.entry(brokerId).isPresent();
         boolean isHidden = image.topics().stream().anyMatch(TopicImage::isUnreadable);
-        for (TopicImage topic : image.topicsOf(broker.id())) {
+        for (TopicImage topic : image.topicsOf(brokerId)) {
             for (int number = 0; number < topic.partitionCount(); number++) {
-                PartitionId partition = new PartitionId(topic.name(), number);
                 PartitionState state = topic.state(number);
-                if (!topic.assignment(number).replicas().contains(broker.id()) || !includes(broker.id(), partition)) {
+                if (!topic.assignment(number).replicas().contains(brokerId)) {
                     continue;
                 }
                 isHidden |= state.isUnreadable();
-                isRestarted |= state.exists();
-                if (!isClean && state.exists() && !image.isBeingDeleted(topic.name())) {
+                hasRunBefore |= state.exists();
+                if (state.isr().contains(brokerId) && !image.isBeingDeleted(topic.name())) {
+                    PartitionId partition = new PartitionId(topic.name(), number);
+                    LeaderClaims claims = builder.claims(partition);
                     builder.edit()
                             .setClaims(
                                     partition,
-                                    ClaimRules.afterUncleanStart(builder.claims(partition), state, broker.id()));
+                                    new LeaderClaims(
+                                            claims.kafkaIsr(), claims.doubtful().union(Replicas.of(brokerId))));
                 }
             }
         }
-        if (isRestarted) {
-            builder.restarted(broker.id());
+        if (hasRunBefore) {
+            builder.restarted(brokerId);
         }
-        return isClean || !isRestarted || !isHidden;
+        return !hasRunBefore || !isHidden;
     }
 }

@@ -21,9 +21,13 @@ record Takeover(ControllerSettings settings, Term term, MisplacedReplicas mispla
         TopicDeletions.settleLoaded(builder, loaded, settings);
         ClusterProtocol.settleLoaded(builder, loaded);
         event.history().removeOutdated(builder.edit(), loaded);
-        Restarts restarts = Restarts.atTakeover(loaded, event.history().stateZxids());
+        Restarts restarts = Restarts.atTakeover(loaded);
+        if (loaded.hosts().stream().anyMatch(restarts::hasCrashed)) {
+            // The cluster has had no controller for as long as a restart takes. Nobody has seen who outlived whom.
+            builder.edit().setUnconfirmed(loaded.hosts());
+        }
         restarts.handle(builder, builder.image());
-        builder.queryUnknownSettings(loaded.brokers().values());
+        builder.queryUnknownSettings(loaded.brokers().values(), builder.image());
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings, restarts);
         Reassignments.startRequested(builder, decider, loaded);
         ClusterImage begun = builder.image();

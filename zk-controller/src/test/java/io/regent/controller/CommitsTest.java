@@ -173,8 +173,11 @@ class CommitsTest {
         ModelZooKeeper zooKeeper = ModelZooKeeper.holding(image);
 
         // The first step creates the znodes of the claims, and the second overwrites them.
-        for (List<BrokerRegistration> live : List.of(BROKERS.subList(0, 2), BROKERS.subList(1, 2))) {
-            Decision decision = controller.step(image, new Event.BrokersObserved(live));
+        for (Set<Integer> suspected : List.of(Set.of(3), Set.of(1, 3))) {
+            List<BrokerRegistration> live = BROKERS.stream()
+                    .filter(broker -> !suspected.contains(broker.id()))
+                    .toList();
+            Decision decision = controller.step(image, new Event.BrokersObserved(live, suspected, List.of(), Set.of()));
             List<Commit> commits = commits(decision);
             assertThat(commits).as("about one commit for each group at most").hasSizeLessThan(10);
             for (Commit commit : commits) {
@@ -229,12 +232,15 @@ class CommitsTest {
             zooKeeper.register(restarted.brokers());
             commits.subList(0, durable).forEach(commit -> zooKeeper.apply(commit.writes()));
             Controller next = new Controller(ControllerSettings.DEFAULTS, new Term(2, 8, 71));
-            ClusterImage after =
-                    next.step(ClusterImage.EMPTY, zooKeeper.takeover(restarted)).image();
+            ClusterImage after = next.step(ClusterImage.EMPTY, zooKeeper.takeover(restarted, Set.of()))
+                    .image();
 
             PartitionSet.ofAll(after).forEach(partition -> {
-                assertThat(after.state(partition).isr()).isEqualTo(Replicas.of(2, 3));
-                assertThat(after.claims(partition).eligible()).isEqualTo(Replicas.NONE);
+                assertThat(after.state(partition)
+                                .isr()
+                                .without(after.claims(partition).doubtful()))
+                        .isEqualTo(Replicas.of(2, 3));
+                assertThat(after.state(partition).leader()).isEqualTo(2);
             });
         }
     }
@@ -243,10 +249,10 @@ class CommitsTest {
         return List.of(broker(1).withEpoch(21), broker(2), broker(3));
     }
 
-    /** Known brokers, and 1,000 partitions that need all their replicas in sync. */
+    /** Known brokers, and 1,000 partitions that need one replica in sync. */
     private static ClusterImage guardedCluster(int replicas) {
         SortedMap<Integer, KnownBrokers.Entry> known = new TreeMap<>();
-        BROKERS.forEach(broker -> known.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), replicas)));
+        BROKERS.forEach(broker -> known.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), 1)));
         Replicas ids = Replicas.of(IntStream.range(0, replicas)
                 .map(i -> i < BROKERS.size() ? 1 + i : Integer.MAX_VALUE - i)
                 .toArray());

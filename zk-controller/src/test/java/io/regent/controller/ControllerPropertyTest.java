@@ -135,7 +135,7 @@ class ControllerPropertyTest {
                     new ControllerSettings(unclean, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.protocol());
             controller = new Controller(settings, new Term(1, ++terms, terms));
             outstanding = new Outstanding();
-            step(zooKeeper.takeover(observed()));
+            step(zooKeeper.takeover(observed(), terms % 2 == 0 ? brokers.keySet() : Set.of()));
         }
 
         private Event.BrokersObserved observed() {
@@ -143,7 +143,11 @@ class ControllerPropertyTest {
                     brokers.values().stream()
                             .filter(broker -> !suspected.contains(broker.id()))
                             .toList(),
-                    suspected);
+                    suspected,
+                    brokers.values().stream()
+                            .filter(broker -> suspected.contains(broker.id()))
+                            .toList(),
+                    Set.of());
         }
 
         void happen(RandomEvent what) {
@@ -365,7 +369,7 @@ class ControllerPropertyTest {
                             id, broker.epoch(), all.minus(PartitionSet.of(failed)), PartitionSet.of(failed))));
         }
 
-        /** A broker that starts without a clean stop leads an existing partition only by an election of the longest log. */
+        /** A broker that starts without a clean stop leads an existing partition only after a comparison of logs. */
         private static void checkCrashedLeaders(Decision decision) {
             ClusterImage before = decision.delta().before();
             KnownBrokers known = before.knownBrokers();
@@ -380,7 +384,7 @@ class ControllerPropertyTest {
                 if (hasCrashed && before.state(partition).exists() && !before.isBeingDeleted(partition.topic())) {
                     assertThat(decision.changes())
                             .containsAnyOf(
-                                    new Decision.Change(partition, Reason.LONGEST_LOG),
+                                    new Decision.Change(partition, Reason.LOGS_COMPARED),
                                     new Decision.Change(partition, Reason.UNCLEAN));
                 }
             });

@@ -8,6 +8,8 @@ import io.regent.controller.decision.Reason;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.LogComparison;
+import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
@@ -39,8 +41,11 @@ final class Invariants {
             PartitionState is = after.state(partition);
             boolean decided = is.exists() && !after.isBeingDeleted(partition.topic());
             if (decided && is.hasLeader() && !is.equals(before.state(partition))) {
-                assertThat(after.isLive(is.leader()))
-                        .as("the leader of %s is live: %s", partition, is)
+                assertThat(after.isLive(is.leader())
+                                || (after.isSuspected(is.leader())
+                                        && is.leader()
+                                                == before.state(partition).leader()))
+                        .as("the leader of %s is live, or stays while it is suspected: %s", partition, is)
                         .isTrue();
             }
         });
@@ -83,13 +88,12 @@ final class Invariants {
     }
 
     private static void checkClaims(PartitionId partition, PartitionState is, LeaderClaims claims) {
-        Replicas outside = is.hasLeader() ? claims.eligible().union(claims.doubtful()) : claims.eligible();
-        assertThat(outside.filter(is.isr()::contains).union(claims.eligible().filter(claims.doubtful()::contains)))
-                .as("replicas of %s with contradicting claims: %s, %s", partition, is, claims)
-                .isEqualTo(Replicas.NONE);
+        assertThat(is.isr().containsAll(claims.doubtful()) && !claims.doubtful().contains(is.leader()))
+                .as("the doubtful replicas of %s are in the ISR, and do not lead: %s, %s", partition, is, claims)
+                .isTrue();
     }
 
-    /** A leader from outside the ISR was eligible, won a comparison of logs, or was elected uncleanly. */
+    /** A leader from outside the ISR won a comparison of logs, or was elected uncleanly. */
     private static void checkElection(
             Decision decision, PartitionId partition, PartitionState was, boolean uncleanAllowed) {
         ClusterImage before = decision.delta().before();
@@ -103,21 +107,19 @@ final class Invariants {
         Replicas complete = was.isr()
                 .without(claims.doubtful())
                 .filter(after.assignment(partition).replicas()::contains);
-        assertThat(complete.filter(after::isSuspected))
+        boolean wasRequested = decision.response().isPresent()
+                || before.comparisons()
+                        .of(partition)
+                        .filter(LogComparison::ordered)
+                        .isPresent();
+        assertThat(complete.filter(id -> after.isSuspected(id) && !wasRequested))
                 .as("suspected when %s", election)
                 .isEqualTo(Replicas.NONE);
-        if (decision.changes().contains(new Decision.Change(partition, Reason.ELIGIBLE_REPLICA))) {
-            assertThat(claims.eligible().contains(is.leader()))
-                    .as("eligible when %s", election)
-                    .isTrue();
-        } else if (decision.changes().contains(new Decision.Change(partition, Reason.LONGEST_LOG))) {
-            boolean wasQueried = before.comparisons()
-                    .of(partition)
-                    .flatMap(each -> each.probe(is.leader()))
-                    .isPresent();
-            assertThat(wasQueried || claims.recent().union(claims.doubtful()).contains(is.leader()))
+        if (decision.changes().contains(new Decision.Change(partition, Reason.LOGS_COMPARED))) {
+            LogComparison.Subject wholeLog = new LogComparison.Subject(is.leader(), LogQuestion.NO_LIMIT);
+            assertThat(before.comparisons().of(partition).flatMap(each -> each.probe(wholeLog)))
                     .as("compared when %s", election)
-                    .isTrue();
+                    .isPresent();
         } else {
             assertThat(uncleanAllowed)
                     .as("unclean election allowed when %s", election)

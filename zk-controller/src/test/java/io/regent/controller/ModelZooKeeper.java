@@ -328,11 +328,19 @@ final class ModelZooKeeper {
     }
 
     /** The first event of a term, in which these brokers are live and those suspected. */
-    Event.ClusterLoaded takeover(Event.BrokersObserved brokers) {
+    Event.ClusterLoaded takeover(Event.BrokersObserved brokers, Set<Integer> unconfirmed) {
         register(brokers.brokers());
-        ClusterImage loaded =
-                load(brokers.brokers()).edit().setSuspected(brokers.suspected()).image();
+        ClusterImage loaded = load(brokers.brokers())
+                .edit()
+                .setSuspected(brokers.suspected(), brokers.suspectedRegistrations())
+                .setUnconfirmed(unconfirmed)
+                .image();
         return new Event.ClusterLoaded(loaded, new TreeMap<>(), history(loaded), Optional.of(ProtocolLevel.NEWEST));
+    }
+
+    /** Kafka's controller holds a term, after which the store gives a new term no record of the known brokers. */
+    void breakSeriesOfTerms() {
+        nodes.put(KnownBrokersZnode.PATH, new Node("", 0));
     }
 
     /** What a new controller would load besides this image. */

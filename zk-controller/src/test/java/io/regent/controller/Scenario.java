@@ -57,7 +57,8 @@ import java.util.stream.Stream;
  * without such lines they are not checked. {@code write nothing} and {@code send nothing} expect none. {@code query} lines list
  * the queries in the same way, and {@code known} the known brokers. {@code answer later} expects that the response waits.
  *
- * <p>{@code when takeover} begins a new term from what ZooKeeper holds. Before it, {@code meanwhile} lines give states that a
+ * <p>{@code when takeover} begins a new term from what ZooKeeper holds, on a node that has never seen the {@code unconfirmed}
+ * brokers alive. Before it, {@code meanwhile} lines give states that a
  * controller of Apache Kafka wrote. An event with {@code commits=N} ends its term after N commits that write. {@link ScenarioPlan} has the
  * lines for plans and marks.
  */
@@ -109,18 +110,19 @@ final class Scenario {
         }
     }
 
-    /** {@code meanwhile orders-0 leader=1 isr=1,2 zxid=30}. */
+    /** {@code meanwhile orders-0 leader=1 isr=1,2}. */
     private void writeForeignState(Words words) {
         PartitionId partition = Words.partition(words.second());
         PartitionState state = image.state(partition)
                 .elect(words.number("leader", -1), words.replicas("isr"), LeaderRecovery.RECOVERED, ++lastTerm);
-        zooKeeper.writeState(partition, state, Long.parseLong(words.text("zxid")));
+        zooKeeper.writeState(partition, state, 0);
+        zooKeeper.breakSeriesOfTerms();
     }
 
     private Event takeover(Words words) {
         controller = new Controller(given.settings(), new Term(1, ++lastTerm, lastTerm), given.unregistered());
         outstanding = new Outstanding();
-        return zooKeeper.takeover(observed(words));
+        return zooKeeper.takeover(observed(words), ids(words, "unconfirmed"));
     }
 
     private void begin(boolean isTakeover) {
@@ -176,6 +178,10 @@ final class Scenario {
             case "write" -> writes.add(line.substring("write ".length()));
             case "send" -> requests.add(line.substring("send ".length()));
             case "query" -> queries.add(line.substring("query ".length()));
+            case "listed" ->
+                assertThat(image.brokersInMetadata().keySet())
+                        .map(String::valueOf)
+                        .isEqualTo(words.rest());
             case "known" -> assertThat(Rendering.known(image.knownBrokers())).isEqualTo(words.rest());
             case "because" ->
                 assertThat(decision.changes().stream()
@@ -242,10 +248,10 @@ final class Scenario {
 
     /** A line that names one kind of claim expects none of the other kinds. */
     private static void expectClaims(Words words, LeaderClaims claims) {
-        if (words.has("eligible") || words.has("doubtful") || words.contains("no-claims")) {
-            assertThat(List.of(claims.eligible(), claims.recent(), claims.doubtful()))
-                    .as("eligible, recent and doubtful replicas")
-                    .isEqualTo(Stream.of("eligible", "recent", "doubtful")
+        if (words.has("kafka") || words.has("doubtful") || words.contains("no-claims")) {
+            assertThat(List.of(claims.kafkaIsr(), claims.doubtful()))
+                    .as("Kafka's ISR and the doubtful replicas")
+                    .isEqualTo(Stream.of("kafka", "doubtful")
                             .map(key -> words.has(key) ? words.replicas(key) : Replicas.NONE)
                             .toList());
         }
@@ -514,10 +520,24 @@ final class Scenario {
     }
 
     /** The live brokers, and with {@code silent=1,2} the suspected ones. */
+    /**
+     * The live brokers, then the ids of the {@code silent} ones, which are suspected, and of the {@code unreachable} ones. A suspected broker
+     * keeps its registration, unless {@code registered=3:23} gives another one or it is {@code deregistered}.
+     */
     private Event.BrokersObserved observed(Words words) {
+        Set<Integer> silent = ids(words, "silent");
+        Stream<BrokerRegistration> kept = silent.stream()
+                .filter(id -> !ids(words, "deregistered").contains(id))
+                .flatMap(id -> image.registration(id).stream());
         return new Event.BrokersObserved(
                 words.rest().stream().map(this::registration).toList(),
-                words.has("silent") ? Set.copyOf(Words.ids(words.text("silent"))) : Set.of());
+                silent,
+                words.has("registered") ? List.of(registration(words.text("registered"))) : kept.toList(),
+                ids(words, "unreachable"));
+    }
+
+    private static Set<Integer> ids(Words words, String key) {
+        return words.has(key) ? Set.copyOf(Words.ids(words.text(key))) : Set.of();
     }
 
     /**

@@ -10,7 +10,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code /regent/eligible/TOPIC@GROUP}: the {@link LeaderClaims} of a group of partitions. It exists only while there are any. */
+/**
+ * {@code /regent/eligible/TOPIC@GROUP}: the {@link LeaderClaims} of a group of partitions. It exists only while there are any.
+ *
+ * <p>The fields {@code eligible} and {@code recent} of commit 0f2d4b70 are ignored. That commit reads the znode without them.
+ */
 public final class LeaderClaimsZnode {
 
     public static final String PARENT = "/regent/eligible";
@@ -67,8 +71,7 @@ public final class LeaderClaimsZnode {
                 json.writeNumberField("partition", entry.partition());
                 json.writeNumberField("partition_epoch", entry.partitionEpoch());
                 json.writeNumberField("controller_epoch", entry.controllerEpoch());
-                Fields.write(json, "eligible", entry.claims().eligible());
-                Fields.write(json, "recent", entry.claims().recent());
+                Fields.write(json, "kafka_isr", entry.claims().kafkaIsr());
                 Fields.write(json, "doubtful", entry.claims().doubtful());
                 json.writeEndObject();
             }
@@ -105,16 +108,14 @@ public final class LeaderClaimsZnode {
         int partition = -1;
         int partitionEpoch = -1;
         int controllerEpoch = -1;
-        Replicas eligible = Replicas.NONE;
-        Replicas recent = Replicas.NONE;
+        Replicas kafkaIsr = Replicas.NONE;
         Replicas doubtful = Replicas.NONE;
         while (fields.next()) {
             switch (fields.name()) {
                 case "partition" -> partition = fields.integer(0);
                 case "partition_epoch" -> partitionEpoch = fields.integer();
                 case "controller_epoch" -> controllerEpoch = fields.integer();
-                case "eligible" -> eligible = fields.replicas();
-                case "recent" -> recent = fields.replicas();
+                case "kafka_isr" -> kafkaIsr = fields.replicas();
                 case "doubtful" -> doubtful = fields.replicas();
                 default -> fields.skip();
             }
@@ -122,6 +123,6 @@ public final class LeaderClaimsZnode {
         if (partition < 0) {
             throw fields.missing("partition");
         }
-        return new Entry(partition, partitionEpoch, controllerEpoch, new LeaderClaims(eligible, recent, doubtful));
+        return new Entry(partition, partitionEpoch, controllerEpoch, new LeaderClaims(kafkaIsr, doubtful));
     }
 }

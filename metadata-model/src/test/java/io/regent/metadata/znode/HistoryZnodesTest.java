@@ -84,14 +84,23 @@ class HistoryZnodesTest {
     @Test
     void claimsHaveTheirStoredFormat() throws BadZnodeException {
         TopicId id = new TopicId(1, 2);
-        LeaderClaims claims = new LeaderClaims(Replicas.of(3, 2), Replicas.of(2), Replicas.of(4));
+        LeaderClaims claims = new LeaderClaims(Replicas.of(3, 2), Replicas.of(4));
         LeaderClaimsZnode.Content content =
                 new LeaderClaimsZnode.Content(id, List.of(new LeaderClaimsZnode.Entry(5, 9, 7, claims)));
         byte[] data = json("{'version':2,'topic_id':'" + id + "','partitions':[{'partition':5,'partition_epoch':9,"
-                + "'controller_epoch':7,'eligible':[3,2],'recent':[2],'doubtful':[4]}]}");
+                + "'controller_epoch':7,'kafka_isr':[3,2],'doubtful':[4]}]}");
 
         assertThat(LeaderClaimsZnode.encode(content)).isEqualTo(data);
         assertThat(LeaderClaimsZnode.decode(CLAIMS, data)).isEqualTo(content);
+    }
+
+    @Test
+    void storedClaimsKeepTheirDoubtsAndMakeNoReplicaEligible() throws BadZnodeException {
+        byte[] data = json("{'version':2,'topic_id':'" + new TopicId(1, 2) + "','partitions':[{'partition':5,"
+                + "'partition_epoch':9,'controller_epoch':7,'eligible':[3,2],'recent':[2],'doubtful':[4]}]}");
+
+        assertThat(LeaderClaimsZnode.decode(CLAIMS, data).entries())
+                .containsExactly(new LeaderClaimsZnode.Entry(5, 9, 7, new LeaderClaims(Replicas.NONE, Replicas.of(4))));
     }
 
     @ParameterizedTest
@@ -151,7 +160,7 @@ class HistoryZnodesTest {
                 "{'partitions':[{}]}",
                 "{'partitions':[null]}",
                 "{'partitions':[{'partition':-1}]}",
-                "{'partitions':[{'partition':0,'eligible':['x']}]}",
+                "{'partitions':[{'partition':0,'kafka_isr':['x']}]}",
                 "{'partitions':[{'partition':0,'doubtful':3}]}"
             })
     void invalidClaimsAreRefusedWithTheirPath(String data) {
@@ -212,8 +221,7 @@ class HistoryZnodesTest {
         int most = Integer.MAX_VALUE;
         Replicas ids =
                 Replicas.of(IntStream.range(0, replicas).map(i -> most - i).toArray());
-        LeaderClaimsZnode.Entry entry =
-                new LeaderClaimsZnode.Entry(most, most, most, new LeaderClaims(ids, ids, Replicas.NONE));
+        LeaderClaimsZnode.Entry entry = new LeaderClaimsZnode.Entry(most, most, most, new LeaderClaims(ids, ids));
 
         byte[] data = LeaderClaimsZnode.encode(
                 new LeaderClaimsZnode.Content(new TopicId(1, 2), Collections.nCopies(PartitionGroup.SIZE, entry)));

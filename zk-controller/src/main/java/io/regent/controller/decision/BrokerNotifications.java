@@ -87,7 +87,7 @@ public final class BrokerNotifications {
         }
         this.others = new TreeSet<>(recipients);
         others.removeAll(started);
-        this.membershipChanged = changed;
+        this.membershipChanged = changed || !before.brokersInMetadata().equals(after.brokersInMetadata());
         this.shuttingDown = after.shuttingDown();
         this.shuttingDown.retainAll(delta.brokers());
     }

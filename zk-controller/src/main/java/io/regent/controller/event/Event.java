@@ -67,16 +67,25 @@ public sealed interface Event {
      * @param brokers the live brokers
      * @param suspected the ids of those that a failure detector holds dead while their ZooKeeper session lasts; that may
      *     turn out to be wrong. All other brokers are gone
+     * @param suspectedRegistrations those of the suspected brokers that still have one
+     * @param unreachable see {@link ClusterImage#unreachable}
      */
-    record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> suspected) implements Event {
+    record BrokersObserved(
+            List<BrokerRegistration> brokers,
+            Set<Integer> suspected,
+            List<BrokerRegistration> suspectedRegistrations,
+            Set<Integer> unreachable)
+            implements Event {
         public BrokersObserved {
             brokers = List.copyOf(brokers);
             suspected = Set.copyOf(suspected);
+            suspectedRegistrations = List.copyOf(suspectedRegistrations);
+            unreachable = Set.copyOf(unreachable);
         }
 
         /** All registered brokers are live. */
         public BrokersObserved(List<BrokerRegistration> brokers) {
-            this(brokers, Set.of());
+            this(brokers, Set.of(), List.of(), Set.of());
         }
     }
 
@@ -264,7 +273,7 @@ public sealed interface Event {
     /** Each live broker has reported its {@code inter.broker.protocol.version}. Repeated after each change of the live brokers. */
     record ProtocolObserved(ProtocolLevel lowest) implements Event {}
 
-    /** The waits of log comparisons that began at this tick or before are over. See {@link FollowUps#timeoutTick}. */
+    /** The waits of log comparisons and of claims that began at this tick or before are over. See {@link FollowUps#timeoutTick}. */
     record ComparisonsTimedOut(long tick) implements Event {}
 
     /** It is time to see whether leaders should move back to preferred replicas. */

@@ -8,7 +8,6 @@ import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.Replicas;
 import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.LeaderClaimsZnode;
@@ -63,45 +62,46 @@ public record StoredHistory(
         });
     }
 
-    private static SortedMap<Integer, LeaderClaims> valid(
+    /** Claims hold only through an unbroken series of Regent's terms. In such a series only a leader can have written the state since. */
+    private SortedMap<Integer, LeaderClaims> valid(
             ClusterImage image, PartitionGroup group, LeaderClaimsZnode.Content content) {
         SortedMap<Integer, LeaderClaims> valid = new TreeMap<>();
         for (LeaderClaimsZnode.Entry entry : content.entries()) {
             PartitionId partition = new PartitionId(group.topic(), entry.partition());
-            LeaderClaims claims = isCurrent(image, group, content, entry)
-                    ? entry.claims()
-                    : doubtsOnly(image, partition, entry.claims());
-            if (!claims.isEmpty() && PartitionGroup.of(partition).equals(group)) {
-                valid.put(entry.partition(), claims);
+            PartitionState state = image.state(partition);
+            boolean isUnreadable = state.isUnreadable()
+                    || image.topic(group.topic())
+                            .filter(TopicImage::isUnreadable)
+                            .isPresent();
+            boolean holds =
+                    isUnreadable || (isOfTopic(image, group, content) && state.version() >= entry.partitionEpoch());
+            if (holds
+                    && knownBrokers.isKept()
+                    && !entry.claims().isEmpty()
+                    && PartitionGroup.of(partition).equals(group)) {
+                valid.put(entry.partition(), entry.claims());
             }
         }
         return valid;
     }
 
-    private static boolean isCurrent(
+    private boolean isCurrent(
             ClusterImage image,
             PartitionGroup group,
             LeaderClaimsZnode.Content content,
             LeaderClaimsZnode.Entry entry) {
         PartitionState state = image.state(new PartitionId(group.topic(), entry.partition()));
-        // The topic may have got its id since. A later topic of this name has states of another controller epoch.
-        boolean mayBeSameTopic = !content.topicId().isPresent()
-                || image.topic(group.topic()).map(TopicImage::id).equals(Optional.of(content.topicId()));
-        return mayBeSameTopic
+        return knownBrokers.isKept()
+                && !entry.claims().isEmpty()
+                && isOfTopic(image, group, content)
                 && state.exists()
                 && state.version() == entry.partitionEpoch()
                 && state.controllerEpoch() == entry.controllerEpoch();
     }
 
-    /** A doubt can only make an election more careful, so it outlives a change of the state, until the partition has a leader. */
-    private static LeaderClaims doubtsOnly(ClusterImage image, PartitionId partition, LeaderClaims stored) {
-        PartitionState state = image.state(partition);
-        boolean isUnreadable = state.isUnreadable()
-                || image.topic(partition.topic())
-                        .filter(TopicImage::isUnreadable)
-                        .isPresent();
-        Replicas doubtful = stored.doubtful()
-                .filter(id -> isUnreadable || (!state.hasLeader() && state.isr().contains(id)));
-        return new LeaderClaims(Replicas.NONE, Replicas.NONE, doubtful);
+    /** A topic that had no id may have got one since. */
+    private static boolean isOfTopic(ClusterImage image, PartitionGroup group, LeaderClaimsZnode.Content content) {
+        return !content.topicId().isPresent()
+                || image.topic(group.topic()).map(TopicImage::id).equals(Optional.of(content.topicId()));
     }
 }

@@ -125,7 +125,7 @@ final class ControlRequestBuilder {
     }
 
     private List<UpdateMetadataBroker> liveBrokers(ClusterImage image) {
-        SortedMap<Integer, BrokerRegistration> brokers = image.brokers();
+        SortedMap<Integer, BrokerRegistration> brokers = new TreeMap<>(image.brokersInMetadata());
         settings.unregistered()
                 .ifPresent(controller -> brokers.putIfAbsent(controller.id(), controller.shownAmong(brokers.values())));
         List<UpdateMetadataBroker> live = new ArrayList<>(brokers.size());

@@ -185,7 +185,7 @@ final class Outbox {
         if (isEmpty()) {
             turn = Kind.LEADER_AND_ISR;
         }
-        brokersChanged |= !announcements.image().brokers().equals(newest.brokers());
+        brokersChanged |= !announcements.image().brokersInMetadata().equals(newest.brokersInMetadata());
         newest = announcements.image();
         PartitionSet states = announcements.leaderAndIsr().getOrDefault(brokerId, PartitionSet.EMPTY);
         leaderAndIsr.add(newest, states, announcements.newReplicas().on(brokerId), PartitionSet.EMPTY);

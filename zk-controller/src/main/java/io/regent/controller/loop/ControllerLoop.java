@@ -8,9 +8,7 @@ import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.Standing;
 import io.regent.controller.port.StoreEvent;
-import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
-import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +107,7 @@ public final class ControllerLoop {
         this.phase = new CurrentPhase(ports.timers(), this::post);
         this.peers = new Peers(
                 ports.peers(), nodes -> ports.link().nodesObserved(nodes, settings.candidacy() != Candidacy.NEVER));
+        peers.responded(settings.nodeId());
         DeathListener deaths = new DeathListener();
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
@@ -234,6 +233,9 @@ public final class ControllerLoop {
             case Inbound.FromClient client -> request(client);
             case Inbound.FromPeerWatch(PeerWatch.Report report) -> peerReport(report);
             case Inbound.Surveyed surveyed -> {
+                if (surveyed.survey().failure().isEmpty()) {
+                    peers.responded(surveyed.survey().broker().id());
+                }
                 fitness.surveyed(surveyed.survey());
                 protocolMayHaveChanged();
                 candidate.takeOverIfPreferred();
@@ -372,12 +374,11 @@ public final class ControllerLoop {
      * Passes on the live and the suspected brokers, after a change of the registrations or of a suspicion.
      */
     private void liveBrokersMayHaveChanged() {
-        List<BrokerRegistration> live = peers.live();
         if (phase.is(Phase.ELECTED)) {
             // A node that has just started may read the registrations only after it was elected.
-            activeTerm.announceController(live);
+            activeTerm.announceController(peers.live());
         } else {
-            addToTerm(new Event.BrokersObserved(live, peers.suspected()));
+            addToTerm(peers.observation());
             protocolMayHaveChanged();
         }
     }
@@ -404,6 +405,12 @@ public final class ControllerLoop {
                 history.died(dead, ports.timers().nowMs());
                 candidate.replaceIfController(dead, status.knownEpoch());
             }
+            liveBrokersMayHaveChanged();
+        }
+
+        @Override
+        public void reachable() {
+            liveBrokersMayHaveChanged();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.event.Event;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
@@ -7,6 +8,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +38,12 @@ final class Peers {
     private final Map<Integer, Death> deaths = new TreeMap<>();
     /** The nodes that are suspected because the witnesses report them. */
     private final Set<Integer> silent = new TreeSet<>();
+
+    /** The nodes that the witnesses report, but whose sessions decide on their leaders. */
+    private final Set<Integer> unreachable = new TreeSet<>();
+
+    /** The nodes that have responded to this one, or whose death it has found, since it started. */
+    private final Set<Integer> seenAlive = new HashSet<>();
 
     private boolean knowsBrokers;
     private List<BrokerRegistration> brokers = List.of();
@@ -75,6 +83,7 @@ final class Peers {
         firstEpochs.keySet().retainAll(watched.keySet());
         deaths.keySet().retainAll(watched.keySet());
         silent.retainAll(watched.keySet());
+        unreachable.retainAll(watched.keySet());
         watch.watch(nodes());
         whenObserved.accept(nodes());
     }
@@ -113,6 +122,15 @@ final class Peers {
         return brokers.stream().filter(broker -> !isSuspected(broker.id())).toList();
     }
 
+    /** The live brokers, and those that are neither live nor gone. */
+    Event.BrokersObserved observation() {
+        return new Event.BrokersObserved(
+                live(),
+                suspected(brokers),
+                brokers.stream().filter(broker -> isSuspected(broker.id())).toList(),
+                unreachable);
+    }
+
     /** The brokers that are neither live nor gone. */
     Set<Integer> suspected() {
         return suspected(brokers);
@@ -130,12 +148,21 @@ final class Peers {
         return ids;
     }
 
-    /** The image with the suspected brokers named as such, and not among the live ones. */
+    /** The image with what this node knows of the brokers: which are suspected and so not live, and which it has never seen alive. */
     ClusterImage withSuspicions(ClusterImage image) {
         Set<Integer> suspected = suspected(image.brokers().values());
         ImageEditor editor = image.edit();
         suspected.stream().filter(id -> image.broker(id).isPresent()).forEach(editor::removeBroker);
-        return editor.setSuspected(suspected).image();
+        Set<Integer> unconfirmed = image.hosts();
+        unconfirmed.removeAll(seenAlive);
+        return editor.setSuspected(suspected, image.brokers().values())
+                .setUnconfirmed(unconfirmed)
+                .setUnreachable(unreachable)
+                .image();
+    }
+
+    void responded(int nodeId) {
+        seenAlive.add(nodeId);
     }
 
     void died(PeerWatch.Dead dead) {
@@ -143,6 +170,7 @@ final class Peers {
             silent.add(dead.brokerId());
         } else {
             deaths.put(dead.brokerId(), new Death(dead, NEVER));
+            seenAlive.add(dead.brokerId());
         }
     }
 
@@ -155,7 +183,16 @@ final class Peers {
 
     /** The witnesses' verdict has ended. Returns whether the node was suspected for it. */
     boolean silenceEnded(int nodeId) {
+        unreachable.remove(nodeId);
         return silent.remove(nodeId);
+    }
+
+    void unreachable(int nodeId) {
+        unreachable.add(nodeId);
+    }
+
+    boolean isUnreachable(int nodeId) {
+        return unreachable.contains(nodeId);
     }
 
     boolean isSuspectedForSilence(int nodeId) {

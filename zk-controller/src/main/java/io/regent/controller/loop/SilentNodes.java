@@ -26,6 +26,9 @@ final class SilentNodes {
         /** The node is silent and must not be the controller, but its session decides on its leaders. */
         void unreachable(PeerWatch.Dead dead);
 
+        /** A node that was unreachable responds again. */
+        void reachable();
+
         /** The node is no longer suspected for its silence. */
         void revived(int brokerId, String reason);
 
@@ -113,6 +116,8 @@ final class SilentNodes {
         if (witnesses.isEmpty()) {
             if (peers.silenceEnded(node.id())) {
                 listener.revived(node.id(), "the other nodes get responses from it");
+            } else if (before != null) {
+                listener.reachable();
             }
             return;
         }
@@ -129,6 +134,7 @@ final class SilentNodes {
             peers.died(dead);
             listener.died(dead);
         } else if (before == null) {
+            peers.unreachable(node.id());
             listener.unreachable(dead);
         }
     }
@@ -138,13 +144,6 @@ final class SilentNodes {
         return node.fencesItself()
                 || settings.unsafeFailover()
                 || peers.registered().stream().noneMatch(broker -> broker.id() == node.id())
-                || (reports.hangsForMost(node.id()) && peers.live().stream().noneMatch(this::isLeftToItsSession));
-    }
-
-    /** Such a broker is probably dead. Suspecting others meanwhile could leave it alone in an ISR, or make it a leader. */
-    private boolean isLeftToItsSession(BrokerRegistration broker) {
-        return !broker.fencesItself()
-                && !reports.verdict(broker.id(), Set.of()).isEmpty()
-                && !reports.hangsForMost(broker.id());
+                || reports.hangsForMost(node.id());
     }
 }

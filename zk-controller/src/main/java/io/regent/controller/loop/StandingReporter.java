@@ -3,6 +3,7 @@ package io.regent.controller.loop;
 import io.regent.controller.port.Standing;
 import io.regent.controller.port.Standing.ControllerKind;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.RegistrationMark;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -19,6 +20,9 @@ final class StandingReporter {
     private Consumer<Standing> listener = standing -> {};
     private Standing last = Standing.UNKNOWN;
     private int controllerId = Standing.NO_CONTROLLER;
+
+    /** The highest broker epoch while the witnesses did not report this node. */
+    private long newestEpochBeforeVerdict = Long.MAX_VALUE;
 
     StandingReporter(int nodeId, Peers peers, SilentNodes silentNodes, IntSupplier knownEpoch) {
         this.nodeId = nodeId;
@@ -39,6 +43,12 @@ final class StandingReporter {
 
     /** Called after the registrations or the witnesses' reports have changed. */
     void update() {
+        if (!silentNodes.isThisNodeSuspected() && peers.knowsBrokers()) {
+            newestEpochBeforeVerdict = peers.registered().stream()
+                    .mapToLong(BrokerRegistration::epoch)
+                    .max()
+                    .orElse(0);
+        }
         Standing now = new Standing(
                 silentNodes.isThisNodeSuspected(),
                 controllerKind(),
@@ -65,8 +75,17 @@ final class StandingReporter {
     /** Deaths that only this node has found do not count: behind a cut, it misses brokers that the controller can elect. */
     private Set<Integer> otherLiveBrokers() {
         return peers.registered().stream()
+                .filter(broker -> !hasCrashedSinceVerdict(broker))
                 .map(BrokerRegistration::id)
-                .filter(id -> id != nodeId && !peers.isSuspectedForSilence(id))
+                .filter(id -> id != nodeId && !peers.isSuspectedForSilence(id) && !peers.isUnreachable(id))
                 .collect(Collectors.toSet());
+    }
+
+    /** Such a broker may lack records, so the controller moves no partition of a suspected leader to it. */
+    private boolean hasCrashedSinceVerdict(BrokerRegistration broker) {
+        return broker.epoch() > newestEpochBeforeVerdict
+                && broker.mark()
+                        .filter(mark -> mark.previousEpoch() != RegistrationMark.UNCLEAN)
+                        .isEmpty();
     }
 }

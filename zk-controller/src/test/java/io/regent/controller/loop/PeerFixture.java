@@ -48,7 +48,7 @@ abstract class PeerFixture extends LoopFixture {
         return lastObserved().suspected();
     }
 
-    private Event.BrokersObserved lastObserved() {
+    Event.BrokersObserved lastObserved() {
         return core.steps.reversed().stream()
                 .filter(Event.BrokersObserved.class::isInstance)
                 .map(Event.BrokersObserved.class::cast)

@@ -262,15 +262,16 @@ class SilentNodeTest extends PeerFixture {
     }
 
     @Test
-    void aHungKafkaBrokerStaysLiveWhileAnUnreachableOneDoes() {
+    void theCoreLearnsWhichSilentKafkaBrokerHangsAndWhichIsUnreachable() {
         becomeActive();
         Set<PeerWatch.Silent> both = Set.of(new PeerWatch.Silent(2, true), new PeerWatch.Silent(3, false));
         deliver(new StoreEvent.SilenceObserved(new SilenceReports(Map.of(1, both, 4, both, 5, both))));
         deliver(observed(1, 2, 3, 4, 5));
-        assertThat(suspected()).isEmpty();
-
-        deliver(observed(1, 2, 4, 5));
         assertThat(suspected()).containsExactly(2);
+        assertThat(lastObserved().unreachable()).containsExactly(3);
+
+        deliver(new StoreEvent.SilenceObserved(new SilenceReports(Map.of(1, Set.of(), 4, Set.of(), 5, Set.of()))));
+        assertThat(lastObserved().unreachable()).isEmpty();
     }
 
     @Test

@@ -92,7 +92,7 @@ class UncleanElectionRequestTest extends LoopFixture {
     }
 
     @Test
-    void theResponseWaitsUntilTheLongestLogIsElectedAndDurable() {
+    void theResponseWaitsUntilTheLeaderIsElectedAndDurable() {
         respond(2, 10);
         respond(3, 11);
         assertThat(response).isNotDone();

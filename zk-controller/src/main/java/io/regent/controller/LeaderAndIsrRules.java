@@ -1,0 +1,173 @@
+package io.regent.controller;
+
+import io.regent.controller.decision.Reason;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderClaims;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Decides the leader, the ISR and the claims of one partition from the brokers that are live, suspected, restarted or gone. Pure; used
+ * once.
+ *
+ * <p>Suspicion changes a partition only where that lets it serve sooner than under Kafka. A suspected leader is replaced only by a
+ * member of the ISR that is known to be complete, and a suspected follower leaves the ISR only if {@code min.insync.replicas} members
+ * remain. Everything else follows {@link KafkaIsr}. {@code docs/design/decisions/leader-claims.md} has the reasons.
+ */
+final class LeaderAndIsrRules {
+
+    private final DecisionBuilder builder;
+    private final ClusterImage image;
+    private final Restarts restarts;
+    private final PartitionId partition;
+    private final Replicas replicas;
+    private final PartitionState state;
+    private final LeaderClaims claims;
+
+    /** The members of the ISR that are still replicas. */
+    private final Replicas members;
+
+    /** @param image has the step's brokers; the partition, which has a state, is read from the builder */
+    LeaderAndIsrRules(DecisionBuilder builder, ClusterImage image, Restarts restarts, PartitionId partition) {
+        this.builder = builder;
+        this.image = image;
+        this.restarts = restarts;
+        this.partition = partition;
+        this.replicas = builder.assignment(partition).replicas();
+        this.state = builder.state(partition);
+        this.claims = builder.claims(partition);
+        this.members = state.isr().filter(replicas::contains);
+    }
+
+    /** Changes the state and the claims where they need it. If no leader is left, a {@link LogElection} has to follow. */
+    void apply() {
+        boolean mayStay = members.contains(state.leader()) && !claims.doubtful().contains(state.leader());
+        if (mayStay && isOnline(state.leader())) {
+            lead(state.leader());
+            return;
+        }
+        boolean isOnlySuspected = mayStay && image.isSuspected(state.leader());
+        OptionalInt successor = image.marks().leaderOrder(replicas).stream()
+                .filter(id -> members.contains(id) && isTrusted(id))
+                .filter(id -> !isOnlySuspected || !image.unreachable().contains(id))
+                .findFirst();
+        if (successor.isPresent()) {
+            lead(successor.getAsInt());
+        } else if (isOnlySuspected) {
+            Replicas kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
+            set(state.leader(), members.filter(kafkaIsr::contains), kafkaIsr, Reason.FOLLOWER_GONE);
+        } else {
+            removeLeader();
+        }
+    }
+
+    /** Whether a member of the ISR may take over without a comparison of logs. */
+    private boolean isTrusted(int id) {
+        return image.isReplicaEligible(id, partition) && !claims.doubtful().contains(id);
+    }
+
+    private void lead(int leader) {
+        Replicas kafkaIsr = nextKafkaIsr(Replicas.of(leader).union(claims.kafkaIsr(state)));
+        if (image.isConfirmed(leader)) {
+            kafkaIsr = kafkaIsr.filter(id -> id == leader || !isOnline(id) || isTrusted(id));
+        }
+        Replicas isr = members.filter(kafkaIsr::contains);
+        if (isr.stream().anyMatch(image::isSuspected) && acceptsWritesWith(leader, isr.filter(this::isTrusted))) {
+            isr = isr.filter(id -> !image.isSuspected(id));
+        }
+        if (leader != state.leader()) {
+            set(leader, isr, kafkaIsr, state.hasLeader() ? Reason.LEADER_GONE : Reason.LEADER_BACK);
+        } else {
+            set(leader, isr, kafkaIsr, members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_REPAIRED);
+            fenceLateAddition().ifPresent(reason -> elect(leader, state.isr(), reason));
+        }
+    }
+
+    /** False if the leader's minimum is not known, or if the leader may not learn of the ISR. */
+    private boolean acceptsWritesWith(int leader, Replicas isr) {
+        int size = isr.contains(leader) ? isr.size() : isr.size() + 1;
+        OptionalInt minIsr =
+                MinIsr.on(leader, partition.topic(), image, builder.edit().knownBrokers());
+        return minIsr.isPresent()
+                && size >= minIsr.getAsInt()
+                && image.isConfirmed(leader)
+                && !image.unreachable().contains(leader);
+    }
+
+    /** The last leader stays in the ISR, as its first member: it may have acknowledged records that no other replica has. */
+    private void removeLeader() {
+        if (members.isEmpty()) {
+            // Another client has written an ISR without a replica. It stays until an unclean election replaces it.
+            set(PartitionState.NO_LEADER, state.isr(), Replicas.NONE, Reason.NO_ELIGIBLE_REPLICA);
+            return;
+        }
+        Replicas kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
+        int last = members.contains(state.lastLeader()) ? state.lastLeader() : members.get(0);
+        Replicas isr = Replicas.of(last).union(members.filter(kafkaIsr::contains));
+        set(PartitionState.NO_LEADER, isr, kafkaIsr, Reason.NO_ELIGIBLE_REPLICA);
+    }
+
+    private Replicas nextKafkaIsr(Replicas before) {
+        // A broker that cannot be reached after its restart, as with a wrong address, must not be waited for.
+        Replicas assigned = before.filter(id ->
+                replicas.contains(id) && !(restarts.hasCrashed(id) && image.isSuspected(id) && !members.contains(id)));
+        return new KafkaIsr(
+                        this::isOnline,
+                        this::continues,
+                        image::isRegistered,
+                        claims.doubtful()::contains,
+                        image::isConfirmed)
+                .next(assigned.isEmpty() ? members : assigned);
+    }
+
+    private boolean isOnline(int id) {
+        return image.isReplicaOnline(id, partition);
+    }
+
+    private boolean continues(int id) {
+        return (isOnline(id) || image.isSuspected(id)) && !restarts.hasCrashed(id);
+    }
+
+    private void set(int leader, Replicas isr, Replicas kafkaIsr, Reason reason) {
+        if (leader != state.leader() || !isr.equals(state.isr())) {
+            elect(leader, isr, reason);
+        }
+        builder.setClaims(partition, LeaderClaims.of(builder.state(partition), kafkaIsr, claims.doubtful()));
+    }
+
+    private void elect(int leader, Replicas isr, Reason reason) {
+        builder.elect(partition, new LeaderElection.Result(leader, isr, state.recovery(), reason));
+    }
+
+    /** The reason to raise the leader epoch of an unchanged state, if the leader may be adding a follower that has failed since. */
+    private Optional<Reason> fenceLateAddition() {
+        if (replicas.size() == state.isr().size() || !builder.state(partition).equals(state)) {
+            return Optional.empty();
+        }
+        Replicas outside = replicas.without(state.isr());
+        // Regent's leaders name broker epochs when they add a follower (KIP-903); Kafka's do not in ZooKeeper mode.
+        if (!isRegent(state.leader()) && outside.stream().anyMatch(id -> restarts.hasCrashed(id) && isRegent(id))) {
+            return Optional.of(Reason.FOLLOWER_RESTARTED);
+        }
+        // A leader that writes its ISR itself reports that up to a minute later. If it has added the follower, the
+        // write of this state fails, and the next term decides on the true ISR.
+        boolean hasLostOne = outside.stream()
+                .anyMatch(id -> builder.edit().base().isReplicaOnline(id, partition)
+                        && (!isOnline(id) || restarts.hasCrashed(id)));
+        return hasLostOne && writesIsrItself(state.leader()) ? Optional.of(Reason.ISR_UNCONFIRMED) : Optional.empty();
+    }
+
+    private boolean writesIsrItself(int brokerId) {
+        return image.broker(brokerId)
+                .filter(BrokerRegistration::hasProtocolBefore27)
+                .isPresent();
+    }
+
+    private boolean isRegent(int brokerId) {
+        return image.broker(brokerId).flatMap(BrokerRegistration::mark).isPresent();
+    }
+}

@@ -1,0 +1,157 @@
+package io.regent.controller;
+
+import io.regent.metadata.LogComparison;
+import io.regent.metadata.LogComparison.Probe;
+import io.regent.metadata.LogComparison.Subject;
+import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Compares the logs of a partition's live replicas, and queries their brokers for what it does not know yet. Pure; used for one step.
+ *
+ * <p>A longer log, or one with a later epoch, need not have the committed records of a shorter one: a former leader may hold records that
+ * were never committed in their place. So a replica replaces another only if its log contains the other's whole log. Two logs are equal up
+ * to an offset if their records at that offset have the same leader epoch.
+ */
+final class LogContest {
+
+    private static final Comparator<LogEnd> LATEST_FIRST = Comparator.comparingInt(LogEnd::epoch)
+            .thenComparingLong(LogEnd::offset)
+            .reversed();
+
+    private final DecisionBuilder builder;
+    private final PartitionId partition;
+    private LogComparison comparison;
+
+    /** Whether a response that this step has looked for is still to come. */
+    private boolean isWaiting;
+
+    LogContest(DecisionBuilder builder, PartitionId partition, LogComparison comparison) {
+        this.builder = builder;
+        this.partition = partition;
+        this.comparison = comparison;
+    }
+
+    /** The comparison, with the queries of this step. */
+    LogComparison comparison() {
+        return comparison;
+    }
+
+    /**
+     * The replica that leads; empty while a response is still to come.
+     *
+     * @param incumbents not empty. The first one leads unless another log contains its log; the others are tried in their order
+     * @param others are tried afterwards, the latest log first
+     */
+    Optional<Integer> winner(Replicas incumbents, Replicas others) {
+        int best = incumbents.get(0);
+        if (incumbents.size() + others.size() == 1) {
+            return Optional.of(best);
+        }
+        incumbents.union(others).toList().forEach(this::end);
+        List<Integer> latestFirst = others.stream()
+                .boxed()
+                .sorted(Comparator.comparing(this::end, LATEST_FIRST))
+                .toList();
+        for (int challenger : incumbents.union(Replicas.of(latestFirst)).toList()) {
+            if (!isWaiting && hasMore(challenger, best)) {
+                best = challenger;
+            }
+        }
+        if (!isWaiting) {
+            queryAgainIfOlder(incumbents.get(0), best);
+        }
+        return isWaiting ? Optional.empty() : Optional.of(best);
+    }
+
+    /** Whether the challenger's log is known to contain the other one, and more. */
+    private boolean hasMore(int challenger, int other) {
+        LogEnd longer = end(challenger);
+        LogEnd shorter = end(other);
+        if (longer.offset() <= shorter.offset() || shorter.equals(LogEnd.DENIED)) {
+            return false;
+        }
+        boolean lacksEpochs = shorter.epoch() == LogEnd.EPOCH_NOT_REPORTED || longer.epoch() <= LogEnd.NO_EPOCH;
+        if (lacksEpochs) {
+            // A member of the ISR has every committed record unless it has lost its tail, and then it is the shorter
+            // one.
+            return shorter.offset() == 0 || builder.state(partition).isr().contains(challenger);
+        }
+        if (shorter.offset() == 0 || shorter.epoch() == LogEnd.NO_EPOCH || shorter.epoch() == longer.epoch()) {
+            return true;
+        }
+        return longer.epoch() > shorter.epoch()
+                && response(new Subject(challenger, shorter.offset())).equals(shorter);
+    }
+
+    /**
+     * A Kafka broker whose session has expired continues to lead, so its log may have grown since its response, and a winner from outside the ISR may only
+     * have copied a part of that.
+     */
+    private void queryAgainIfOlder(int incumbent, int winner) {
+        Subject whole = wholeLogOf(incumbent);
+        Replicas isr = builder.state(partition).isr();
+        if (isr.contains(incumbent)
+                && !isr.contains(winner)
+                && probe(whole).orElseThrow().queryTick()
+                        < probe(wholeLogOf(winner)).orElseThrow().responseTick()) {
+            query(whole);
+        }
+    }
+
+    /** Whether the responses so far show that two logs are equal. */
+    boolean haveSameLog(int first, int second) {
+        Optional<LogEnd> end = probe(wholeLogOf(first)).flatMap(Probe::end);
+        return end.filter(known -> known.offset() == 0 || known.epoch() > LogEnd.NO_EPOCH)
+                        .isPresent()
+                && end.equals(probe(wholeLogOf(second)).flatMap(Probe::end));
+    }
+
+    /** Whether the broker has not responded within the wait. */
+    boolean hasTimedOut(int brokerId) {
+        return probe(wholeLogOf(brokerId))
+                .filter(probe -> probe.end().isEmpty() && hasExpired(probe))
+                .isPresent();
+    }
+
+    private LogEnd end(int brokerId) {
+        return response(wholeLogOf(brokerId));
+    }
+
+    /** Makes the query if it is new. Without a response nothing is known of the log, as after a denial. */
+    private LogEnd response(Subject subject) {
+        Probe probe = probe(subject).orElseGet(() -> query(subject));
+        isWaiting |= probe.end().isEmpty() && !hasExpired(probe);
+        return probe.end().orElse(LogEnd.DENIED);
+    }
+
+    private Probe query(Subject subject) {
+        Probe probe = Probe.queried(epochOf(subject.brokerId()), builder.tick());
+        comparison = comparison.with(subject, probe);
+        builder.queryLogEnd(subject.brokerId(), partition, subject.limit());
+        isWaiting = true;
+        return probe;
+    }
+
+    /** The query to the broker's current registration. */
+    private Optional<Probe> probe(Subject subject) {
+        return comparison.probe(subject).filter(probe -> probe.brokerEpoch() == epochOf(subject.brokerId()));
+    }
+
+    private boolean hasExpired(Probe probe) {
+        return builder.edit().comparisons().hasExpired(probe.queryTick());
+    }
+
+    private long epochOf(int brokerId) {
+        return builder.edit().broker(brokerId).orElseThrow().epoch();
+    }
+
+    private static Subject wholeLogOf(int brokerId) {
+        return new Subject(brokerId, LogQuestion.NO_LIMIT);
+    }
+}

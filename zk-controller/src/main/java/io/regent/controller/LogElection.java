@@ -1,0 +1,160 @@
+package io.regent.controller;
+
+import io.regent.controller.decision.Reason;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderClaims;
+import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.LogComparison;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import java.util.Optional;
+
+/**
+ * Elects the leader of a partition whose ISR has no live member that is known to be complete. Pure; one object advances one partition by one
+ * step.
+ *
+ * <p>The election passes these stages, and returns to an earlier one when a broker fails:
+ *
+ * <ol>
+ *   <li>It waits while a suspected replica is one that Kafka would elect. That replica may be alive.
+ *   <li>It waits until a member of the ISR is back, which had every acknowledged record, and a member of the ISR that Kafka would have. Where
+ *       unclean elections are allowed, any live replica will do.
+ *   <li>It waits for the other replicas, which may have what a crash has taken from those members. Only this wait ends by a timer, since
+ *       Kafka would have elected by now.
+ *   <li>The first live member leads, unless {@link LogContest} shows that another log contains all of its log and more.
+ * </ol>
+ *
+ * <p>An operator's request for an unclean election skips the three waits.
+ */
+final class LogElection {
+
+    private final DecisionBuilder builder;
+    private final ClusterImage image;
+    private final ControllerSettings settings;
+    private final PartitionId partition;
+    private final PartitionState state;
+    private final Replicas replicas;
+    private final Replicas kafkaIsr;
+    private final Replicas live;
+
+    /** The live members of the ISR, the last leader first. All of them are doubtful. */
+    private final Replicas members;
+
+    /** The live members of the ISR that Kafka would have. */
+    private final Replicas kafkaMembers;
+
+    /** @param image has the step's live brokers; the partition, which has no leader, is read from the builder */
+    LogElection(DecisionBuilder builder, ClusterImage image, ControllerSettings settings, PartitionId partition) {
+        this.builder = builder;
+        this.image = image;
+        this.settings = settings;
+        this.partition = partition;
+        this.state = builder.state(partition);
+        this.replicas = builder.assignment(partition).replicas();
+        this.kafkaIsr = builder.claims(partition).kafkaIsr(state);
+        this.live = replicas.filter(id -> image.isReplicaEligible(id, partition));
+        this.members = state.isr().filter(live::contains);
+        this.kafkaMembers = kafkaIsr.filter(live::contains);
+    }
+
+    /** @param isRequested whether an operator requests an unclean election in this step */
+    void advance(boolean isRequested) {
+        Optional<LogComparison> running = builder.edit().comparisons().of(partition);
+        boolean ordered = isRequested || running.filter(LogComparison::ordered).isPresent();
+        Optional<String> condition = ordered || live.isEmpty() ? Optional.empty() : conditionWithoutTimer();
+        if (live.isEmpty() || condition.isPresent()) {
+            builder.endComparison(partition);
+            condition.ifPresent(text -> builder.warnOfPartition("Partition " + partition + " has no leader until "
+                    + text + ". An unclean election ends the wait, and may lose records."));
+            return;
+        }
+        LogComparison begun = running.orElseGet(() -> LogComparison.begin(builder.tick()));
+        LogContest contest = new LogContest(builder, partition, ordered ? begun.asRequested() : begun);
+        Replicas favourites = responsiveFirst(members, contest).union(kafkaMembers);
+        Replicas incumbents = favourites.isEmpty()
+                ? Replicas.of(responsiveFirst(live, contest).get(0))
+                : favourites;
+        Optional<Integer> winner = contest.winner(incumbents, live.without(incumbents));
+        Replicas absent = members.isEmpty() ? Replicas.NONE : replicas.without(live);
+
+        if (!absent.isEmpty() && !ordered && !builder.edit().comparisons().hasExpired(begun.sinceTick())) {
+            winner.ifPresent(best -> addToIsr(live.filter(id -> contest.haveSameLog(id, best))));
+            builder.continueComparison(partition, contest.comparison());
+            builder.warnOfPartition("Partition " + partition + " has no leader until the replicas " + absent
+                    + " are back, or for " + settings.recoveryTimeoutMs() + " ms at most. Brokers " + members
+                    + " may lack acknowledged records, as after a crash.");
+        } else if (winner.isEmpty()) {
+            builder.continueComparison(partition, contest.comparison());
+        } else {
+            warnOfUnseen(winner.get(), absent.union(live.filter(contest::hasTimedOut)));
+            elect(winner.get());
+        }
+    }
+
+    private static Replicas responsiveFirst(Replicas brokers, LogContest contest) {
+        return brokers.filter(id -> !contest.hasTimedOut(id)).union(brokers);
+    }
+
+    /** What the first two stages wait for; empty if they are passed. */
+    private Optional<String> conditionWithoutTimer() {
+        // A live member outside Regent's ISR is one that Kafka would have elected already.
+        Replicas suspects = state.isr().containsAll(kafkaMembers) ? kafkaIsr.filter(image::isSuspected) : Replicas.NONE;
+        // One that has crashed is no better than the live ones.
+        suspects = kafkaMembers.isEmpty()
+                ? suspects
+                : suspects.without(builder.claims(partition).doubtful());
+        suspects = suspects.union(members.isEmpty() ? state.isr().filter(image::isSuspected) : Replicas.NONE);
+        if (!suspects.isEmpty()) {
+            return Optional.of("the suspected brokers " + suspects + " respond or their ZooKeeper sessions expire");
+        }
+        if (UncleanElection.isAllowed(image, partition.topic(), settings)) {
+            return Optional.empty();
+        }
+        Replicas awaited = members.isEmpty() ? state.isr() : kafkaMembers.isEmpty() ? kafkaIsr : Replicas.NONE;
+        return awaited.isEmpty()
+                ? Optional.empty()
+                : Optional.of("one of the brokers " + awaited + " is back. They may have acknowledged records that the"
+                        + " brokers " + live + " lack");
+    }
+
+    /** Under Kafka these replicas would be in sync by now, and could lead if the present members failed again during the wait. */
+    private void addToIsr(Replicas complete) {
+        if (!state.isr().containsAll(complete) || !kafkaIsr.containsAll(complete)) {
+            Replicas doubtful = builder.claims(partition).doubtful().union(complete);
+            builder.elect(
+                    partition,
+                    new LeaderElection.Result(
+                            PartitionState.NO_LEADER,
+                            state.isr().union(complete),
+                            state.recovery(),
+                            Reason.LOG_COMPLETE));
+            builder.setClaims(partition, LeaderClaims.of(builder.state(partition), kafkaIsr.union(complete), doubtful));
+        }
+    }
+
+    private void warnOfUnseen(int winner, Replicas unseen) {
+        if (!unseen.without(winner).isEmpty()) {
+            builder.warnOfPartition("Elected broker " + winner + " as the leader of partition " + partition
+                    + " without the logs of the replicas " + unseen.without(winner)
+                    + ". Records that exist only on those replicas are lost.");
+        }
+    }
+
+    private void elect(int winner) {
+        boolean isUnclean = members.isEmpty();
+        LeaderRecovery recovery = !isUnclean
+                ? state.recovery()
+                : builder.edit().base().protocol().hasLeaderRecovery()
+                        ? LeaderRecovery.RECOVERING
+                        : LeaderRecovery.RECOVERED;
+        Replicas isr = Replicas.of(winner);
+        builder.elect(
+                partition,
+                new LeaderElection.Result(winner, isr, recovery, isUnclean ? Reason.UNCLEAN : Reason.LOGS_COMPARED));
+        builder.setClaims(
+                partition,
+                LeaderClaims.of(
+                        builder.state(partition), isr.union(kafkaIsr.filter(image::isRegistered)), Replicas.NONE));
+    }
+}

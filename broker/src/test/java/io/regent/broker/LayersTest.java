@@ -3,14 +3,14 @@ package io.regent.broker;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
 /** Dependencies inside the broker point one way: handlers to groups and replicas, these to logs; wiring sees all. */
-@AnalyzeClasses(packages = "io.regent.broker", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.regent.broker", importOptions = MainClasses.class)
 class LayersTest {
 
     @ArchTest

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.regent.broker.api.config.TopicConfigs;
@@ -12,6 +11,7 @@ import io.regent.broker.client.SocketSettings;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.network.NetworkSettings;
 import io.regent.broker.replica.ReplicaSettings;
+import io.regent.testing.MainClasses;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 /** Goes on where {@link EveryKeyTest} ends: what was read into a class of settings is used. */
-@AnalyzeClasses(packages = "io.regent.broker", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.regent.broker", importOptions = MainClasses.class)
 class SettingsAreUsedTest {
     /** The member of {@link LogConfig} through which each key of a topic acts. */
     private static final Map<String, String> OF_TOPICS = Map.ofEntries(

@@ -1,13 +1,13 @@
 package io.regent.lab;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
 /** Code that starts nodes does not depend on commands, and groups of commands depend on each other in one direction only. */
-@AnalyzeClasses(packages = "io.regent.lab", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.regent.lab", importOptions = MainClasses.class)
 class LayersTest {
 
     @ArchTest

@@ -1,13 +1,13 @@
 package io.regent.metadata;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
 /** The formats of znodes depend on the model, and the model not on them. */
-@AnalyzeClasses(packages = "io.regent.metadata", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.regent.metadata", importOptions = MainClasses.class)
 class LayersTest {
 
     @ArchTest

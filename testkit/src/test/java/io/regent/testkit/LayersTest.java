@@ -3,14 +3,14 @@ package io.regent.testkit;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
 /** The API and the brokers run in different class loaders, so both may refer only to the types that pass between them. */
-@AnalyzeClasses(packages = "io.regent.testkit", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.regent.testkit", importOptions = MainClasses.class)
 class LayersTest {
 
     @ArchTest

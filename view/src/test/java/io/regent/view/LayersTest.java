@@ -1,12 +1,12 @@
 package io.regent.view;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
-@AnalyzeClasses(packages = "io.regent.view", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.regent.view", importOptions = MainClasses.class)
 class LayersTest {
 
     @ArchTest

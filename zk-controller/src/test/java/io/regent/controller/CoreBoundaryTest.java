@@ -3,15 +3,15 @@ package io.regent.controller;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.regent.testing.MainClasses;
 import java.util.Random;
 import java.util.UUID;
 
 /** The core depends on values only: no IO, threads, time or logger. */
-@AnalyzeClasses(packages = "io.regent.controller", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.regent.controller", importOptions = MainClasses.class)
 class CoreBoundaryTest {
 
     private static final String CORE = "io.regent.controller";

@@ -6,10 +6,10 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 
@@ -17,7 +17,7 @@ import org.apache.kafka.common.utils.ExponentialBackoff;
  * Dependencies inside this module have one direction: ZooKeeper, broker channels and failure detector depend on the loop, and
  * the loop on the core.
  */
-@AnalyzeClasses(packages = "io.regent.controller", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.regent.controller", importOptions = MainClasses.class)
 class LayersTest {
 
     private static final String PORT = "io.regent.controller.port";

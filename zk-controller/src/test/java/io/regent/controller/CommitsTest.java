@@ -196,7 +196,7 @@ class CommitsTest {
     /** A new controller would find each partition as it was before the decision or after it, with the claims of that time. */
     private static void assertClaimsMatchStates(ModelZooKeeper zooKeeper, Decision decision) {
         ClusterImage topics = zooKeeper.load(BROKERS);
-        ClusterImage loaded = zooKeeper.history(topics).addTo(topics);
+        ClusterImage loaded = zooKeeper.history().addTo(topics);
         PartitionSet.ofAll(loaded).forEach(partition -> {
             boolean isWritten = loaded.state(partition).equals(decision.image().state(partition));
             ClusterImage expected =
@@ -229,7 +229,6 @@ class CommitsTest {
 
         for (int durable = 0; durable <= commits.size(); durable++) {
             ModelZooKeeper zooKeeper = ModelZooKeeper.holding(image);
-            zooKeeper.register(restarted.brokers());
             commits.subList(0, durable).forEach(commit -> zooKeeper.apply(commit.writes()));
             Controller next = new Controller(ControllerSettings.DEFAULTS, new Term(2, 8, 71));
             ClusterImage after = next.step(ClusterImage.EMPTY, zooKeeper.takeover(restarted, Set.of()))

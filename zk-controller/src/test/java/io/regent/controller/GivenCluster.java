@@ -145,15 +145,6 @@ final class GivenCluster {
         return words.contains("garbage") ? ZnodeCopy.unreadable(version) : ZnodeCopy.of(content, version);
     }
 
-    /** Writes the states whose lines name a transaction: {@code zxid=30}. */
-    void writeStates(ModelZooKeeper zooKeeper) {
-        partitions.values().stream()
-                .flatMap(lines -> lines.values().stream())
-                .filter(words -> words.has("zxid"))
-                .forEach(words ->
-                        zooKeeper.writeState(Words.partition(words.first()), state(words), words.number("zxid", 0)));
-    }
-
     /** The active controller, if it is not a broker. */
     OptionalInt unregistered() {
         return controllerOnly ? OptionalInt.of(Scenario.TERM.controllerId()) : OptionalInt.empty();

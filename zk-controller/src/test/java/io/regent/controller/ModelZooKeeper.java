@@ -15,13 +15,11 @@ import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanProgress;
 import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.RequestedReassignments;
-import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;
@@ -40,7 +38,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,11 +68,6 @@ final class ModelZooKeeper {
     /** The transaction that created {@code /admin/reassign_partitions}. */
     private long ordersCzxid;
 
-    /** The transaction that last wrote each znode that {@link #apply} or {@link #writeState} wrote. */
-    private final Map<String, Long> zxids = new HashMap<>();
-    /** Writes count as made just after the newest registration. */
-    private long lastZxid;
-
     private Throttles throttles = Throttles.NONE;
 
     /** What commands have written. */
@@ -99,19 +91,12 @@ final class ModelZooKeeper {
         zooKeeper.hold(ProducerIdBlockZnode.PATH, image.producerIds(), ModelZooKeeper::encode);
         zooKeeper.hold(FeatureZnode.PATH, image.features(), FeatureZnode::encode);
         zooKeeper.nodes.put(KnownBrokersZnode.PATH, Node.of(KnownBrokersZnode.encode(image.knownBrokers()), 0));
-        zooKeeper.register(image.brokers().values());
         return zooKeeper;
     }
 
-    /** These brokers have registered, so later writes have higher zxids than their epochs. */
-    void register(Collection<BrokerRegistration> brokers) {
-        brokers.forEach(broker -> lastZxid = Math.max(lastZxid, broker.epoch() + 1));
-    }
-
-    /** Another controller writes a state in this transaction, and leaves {@code /regent} as it is. */
-    void writeState(PartitionId partition, PartitionState state, long zxid) {
+    /** Another controller writes a state, and leaves {@code /regent} as it is. */
+    void writeState(PartitionId partition, PartitionState state) {
         nodes.put(PartitionStateZnode.path(partition), Node.of(PartitionStateZnode.encode(state), state.version()));
-        zxids.put(PartitionStateZnode.path(partition), zxid);
     }
 
     private void hold(TopicImage topic) {
@@ -189,7 +174,6 @@ final class ModelZooKeeper {
     /** Another program writes what the event has read. */
     void writeObserved(Event event) {
         switch (event) {
-            case Event.BrokersObserved observed -> register(observed.brokers());
             case Event.PreferredElectionsObserved ordered ->
                 nodes.put(ordered.order().path(), new Node("", ordered.order().version()));
             case Event.IsrChangesObserved changes -> {
@@ -256,7 +240,6 @@ final class ModelZooKeeper {
     /** Applies a commit; a write that ZooKeeper would reject fails the test. */
     void apply(List<Write> writes) {
         for (Write write : writes) {
-            zxids.put(write.path(), lastZxid);
             switch (write) {
                 case Write.Create create -> create(create.path(), create.data());
                 case Write.Set set -> set(set);
@@ -305,7 +288,7 @@ final class ModelZooKeeper {
     /** Fails unless a new controller would load what this image has. */
     void assertHolds(ClusterImage image) {
         ClusterImage topics = load(image.brokers().values());
-        StoredHistory history = history(topics);
+        StoredHistory history = history();
         ClusterImage loaded = history.addTo(topics);
         assertThat(image.topicNames()).as("topics as loaded").isEqualTo(loaded.topicNames());
         for (String name : loaded.topicNames()) {
@@ -329,13 +312,12 @@ final class ModelZooKeeper {
 
     /** The first event of a term, in which these brokers are live and those suspected. */
     Event.ClusterLoaded takeover(Event.BrokersObserved brokers, Set<Integer> unconfirmed) {
-        register(brokers.brokers());
         ClusterImage loaded = load(brokers.brokers())
                 .edit()
                 .setSuspected(brokers.suspected(), brokers.suspectedRegistrations())
                 .setUnconfirmed(unconfirmed)
                 .image();
-        return new Event.ClusterLoaded(loaded, new TreeMap<>(), history(loaded), Optional.of(ProtocolLevel.NEWEST));
+        return new Event.ClusterLoaded(loaded, new TreeMap<>(), history(), Optional.of(ProtocolLevel.NEWEST));
     }
 
     /** Kafka's controller holds a term, after which the store gives a new term no record of the known brokers. */
@@ -343,14 +325,8 @@ final class ModelZooKeeper {
         nodes.put(KnownBrokersZnode.PATH, new Node("", 0));
     }
 
-    /** What a new controller would load besides this image. */
-    StoredHistory history(ClusterImage loaded) {
-        StateZxids.Editor written = StateZxids.NONE.edit();
-        PartitionSet.ofAll(loaded)
-                .forEach(partition -> written.set(
-                        partition,
-                        loaded.topic(partition.topic()).orElseThrow().partitionCount(),
-                        zxids.getOrDefault(PartitionStateZnode.path(partition), 0L)));
+    /** What a new controller would load besides the image. */
+    StoredHistory history() {
         try {
             SortedMap<PartitionGroup, LeaderClaimsZnode.Content> claims = new TreeMap<>();
             for (String name : children(LeaderClaimsZnode.PARENT)) {
@@ -363,7 +339,6 @@ final class ModelZooKeeper {
             return new StoredHistory(
                     known,
                     claims,
-                    written.build(),
                     Operations.NONE
                             .withOwnThrottles(!throttles.equals(Throttles.NONE))
                             .withProgress(copy(PlanProgressZnode.PATH, PlanProgressZnode::decode)

@@ -115,7 +115,7 @@ final class Scenario {
         PartitionId partition = Words.partition(words.second());
         PartitionState state = image.state(partition)
                 .elect(words.number("leader", -1), words.replicas("isr"), LeaderRecovery.RECOVERED, ++lastTerm);
-        zooKeeper.writeState(partition, state, 0);
+        zooKeeper.writeState(partition, state);
         zooKeeper.breakSeriesOfTerms();
     }
 
@@ -130,7 +130,6 @@ final class Scenario {
             image = given.image(isTakeover);
             controller = new Controller(given.settings(), TERM, given.unregistered());
             zooKeeper = ModelZooKeeper.holding(image);
-            given.writeStates(zooKeeper);
         }
     }
 
@@ -279,7 +278,7 @@ final class Scenario {
                 new Event.ClusterLoaded(
                         image,
                         idsForTopicsWithoutOne(),
-                        zooKeeper.history(image),
+                        zooKeeper.history(),
                         GivenCluster.protocol(words.has("protocol") ? words.text("protocol") : "3.9"));
             case "protocol" ->
                 new Event.ProtocolObserved(GivenCluster.protocol(words.second()).orElseThrow());

@@ -8,7 +8,6 @@ import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.LeaderClaimsZnode;
 import java.util.Collections;
@@ -26,20 +25,15 @@ import java.util.TreeMap;
 public record StoredHistory(
         KnownBrokers knownBrokers,
         SortedMap<PartitionGroup, LeaderClaimsZnode.Content> claims,
-        StateZxids stateZxids,
         Operations operations,
         boolean isWritable) {
 
     /** Nothing is known, and nothing is stored. */
     public static final StoredHistory NONE =
-            new StoredHistory(KnownBrokers.NONE, new TreeMap<>(), StateZxids.NONE, Operations.NONE, false);
+            new StoredHistory(KnownBrokers.NONE, new TreeMap<>(), Operations.NONE, false);
 
     public StoredHistory {
         claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
-    }
-
-    public StoredHistory with(StateZxids zxids) {
-        return new StoredHistory(knownBrokers, claims, zxids, operations, isWritable);
     }
 
     /** The image with the known brokers, the progress of the plan, and with those claims that still hold. */

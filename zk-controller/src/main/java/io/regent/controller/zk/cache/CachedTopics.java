@@ -7,7 +7,6 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.BadZnodeException;
@@ -47,7 +46,6 @@ final class CachedTopics {
     private final SortedMap<String, String> unreadable = new TreeMap<>();
     private SortedMap<String, Map<String, String>> changedConfigs = new TreeMap<>();
     private ClusterImage image = ClusterImage.EMPTY;
-    private StateZxids stateZxids = StateZxids.NONE;
 
     /** An id that stays for as long as the znode that this transaction created. */
     private record Provisional(long czxid, TopicId id) {}
@@ -64,10 +62,6 @@ final class CachedTopics {
 
     ClusterImage image() {
         return image;
-    }
-
-    StateZxids stateZxids() {
-        return stateZxids;
     }
 
     /** Why znodes cannot be parsed, one message each. Their topics and partitions are in the image, flagged as unreadable. */
@@ -198,7 +192,6 @@ final class CachedTopics {
         TopicId before = identity(cached);
         provisional.remove(cached.name());
         editor.removeTopic(cached.name());
-        stateZxids = stateZxids.withoutTopic(cached.name());
         dirty.forget(cached.name());
         resolved(path);
         resolved(ConfigZnode.topicPath(cached.name()));
@@ -331,7 +324,6 @@ final class CachedTopics {
     /** Applies the states of partitions, in the order of the partitions. */
     void statesRead(List<PartitionId> partitions, List<Optional<Znode>> read) {
         ImageEditor editor = image.edit();
-        StateZxids.Editor zxids = stateZxids.edit();
         TopicImage topic = NO_TOPIC;
         for (int i = 0; i < partitions.size(); i++) {
             PartitionId partition = partitions.get(i);
@@ -340,17 +332,12 @@ final class CachedTopics {
             }
             if (topic.hasPartition(partition.partition())) {
                 PartitionState state = state(partition, read.get(i));
-                if (read.get(i).isPresent()) {
-                    zxids.set(
-                            partition, topic.partitionCount(), read.get(i).get().changedAt());
-                }
                 if (!state.equals(topic.state(partition.partition()))) {
                     editor.setState(partition, state);
                 }
             }
         }
         image = editor.image();
-        stateZxids = zxids.build();
     }
 
     private PartitionState state(PartitionId partition, Optional<Znode> znode) {

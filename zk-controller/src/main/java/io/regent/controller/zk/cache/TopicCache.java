@@ -10,7 +10,6 @@ import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.StateZxids;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
@@ -263,11 +262,6 @@ public final class TopicCache {
     /** The topics, in an image without brokers and admin requests. */
     public ClusterImage topics() {
         return cached.image();
-    }
-
-    /** When each cached partition state was written. */
-    public StateZxids stateZxids() {
-        return cached.stateZxids();
     }
 
     /** Why znodes could not be parsed, one message each. */

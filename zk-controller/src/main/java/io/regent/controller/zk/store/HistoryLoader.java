@@ -12,7 +12,6 @@ import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PlanProgress;
-import io.regent.metadata.StateZxids;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
@@ -83,7 +82,6 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
                     .thenApply(done -> new StoredHistory(
                             known.join(),
                             claims.join(),
-                            StateZxids.NONE,
                             operations(read.subList(ROOTS.size(), read.size())),
                             isWritable.join()));
         });

@@ -515,11 +515,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     static StoreEvent.Loaded loaded(Term term, TopicCache topics, ControllerWatches watches, StoredHistory history) {
         return new StoreEvent.Loaded(
-                term,
-                watches.addTo(topics.topics()),
-                topics.proposedTopicIds(),
-                topics.unreadable(),
-                history.with(topics.stateZxids()));
+                term, watches.addTo(topics.topics()), topics.proposedTopicIds(), topics.unreadable(), history);
     }
 
     private void reportWatched(StoreEvent event) {

@@ -15,7 +15,7 @@ public enum Right {
     READ_TOPICS(
             "READ on topics",
             "The controller cannot read the leader epochs of their logs: after crashes it cannot tell whether one log"
-                    + " contains another, and elects as Kafka does, even a replica that has lost records."),
+                    + " contains another, and may elect a replica that has lost records, as Kafka does."),
     DESCRIBE_CLUSTER(
             "DESCRIBE on the cluster",
             "The controller cannot read sizes and free space: plans and healing may fill a disk.");

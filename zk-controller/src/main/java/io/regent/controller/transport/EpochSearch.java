@@ -1,5 +1,7 @@
 package io.regent.controller.transport;
 
+import static io.regent.metadata.LogEnd.NO_EPOCH;
+
 import io.regent.metadata.LogEnd;
 
 /**
@@ -13,8 +15,6 @@ import io.regent.metadata.LogEnd;
  * @param hasRecords false once the broker has said that the log starts at its end
  */
 record EpochSearch(long endOffset, int low, int high, boolean hasRecords) {
-
-    static final int NO_EPOCH = -1;
 
     /** @param leaderEpoch no log has a higher one */
     static EpochSearch of(long endOffset, int leaderEpoch) {

@@ -83,12 +83,12 @@ final class LastBatchReader {
                         open.put(partition, endOffset);
                     } else {
                         // Compaction has removed the record, and all after it.
-                        ends.put(partition, new LogEnd(EpochSearch.NO_EPOCH, endOffset));
+                        ends.put(partition, new LogEnd(LogEnd.NO_EPOCH, endOffset));
                     }
                     limitsApply |= FetchResponse.recordsSize(result) > 0;
                 }
                 // Retention has deleted the record.
-                case OFFSET_OUT_OF_RANGE -> ends.put(partition, new LogEnd(EpochSearch.NO_EPOCH, endOffset));
+                case OFFSET_OUT_OF_RANGE -> ends.put(partition, new LogEnd(LogEnd.NO_EPOCH, endOffset));
                 case TOPIC_AUTHORIZATION_FAILED ->
                     ends.put(partition, new LogEnd(LogEnd.EPOCH_NOT_REPORTED, endOffset));
                 default -> {}
@@ -100,6 +100,6 @@ final class LastBatchReader {
     private static int epochBelow(long endOffset, RecordBatch batch) {
         return batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && batch.baseOffset() < endOffset
                 ? batch.partitionLeaderEpoch()
-                : EpochSearch.NO_EPOCH;
+                : LogEnd.NO_EPOCH;
     }
 }

@@ -68,7 +68,7 @@ final class LogEndReader {
     private void advance(PartitionId partition, EpochSearch search) {
         if (!search.hasRecords() && limited.contains(partition)) {
             // The records below the limit are deleted. The epochs that the log knows are those of later records.
-            ends.put(partition, new LogEnd(EpochSearch.NO_EPOCH, search.endOffset()));
+            ends.put(partition, new LogEnd(LogEnd.NO_EPOCH, search.endOffset()));
         } else if (search.isOpen()) {
             searches.put(partition, search);
         } else if (!search.hasFailed()) {

@@ -3,16 +3,13 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.RegentLauncher;
-import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,17 +18,11 @@ import org.junit.jupiter.api.Test;
 /** A fast failover among Regent's brokers costs no record. The brokers reach each other over proxies, and clients reach them directly. */
 class AcknowledgedRecordsIT {
     /** No session ends in a pause, even on a busy machine. */
-    private static final Map<String, String> SETTINGS = Map.of(
-            "zookeeper.session.timeout.ms",
-            "40000",
-            "auto.leader.rebalance.enable",
-            "false",
-            "inter.broker.listener.name",
-            "BROKERS",
-            "listener.security.protocol.map",
-            "PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT");
+    private static final Map<String, String> SETTINGS =
+            Map.of("zookeeper.session.timeout.ms", "40000", "auto.leader.rebalance.enable", "false");
 
-    private static final Map<Integer, RejectingProxy> PROXIES = new HashMap<>();
+    @AutoClose
+    private static final BrokerProxies PROXIES = new BrokerProxies();
 
     @AutoClose
     private static ItCluster cluster;
@@ -41,24 +32,8 @@ class AcknowledgedRecordsIT {
     @BeforeAll
     static void startCluster() throws IOException {
         cluster = ItCluster.startZooKeeperFor(3, SETTINGS, new RegentLauncher());
-        for (NodeName broker : cluster.local().brokers()) {
-            int port = TestPorts.next();
-            RejectingProxy proxy = new RejectingProxy(port);
-            PROXIES.put(broker.brokerId(), proxy);
-            String listeners = "PLAINTEXT://127.0.0.1:" + cluster.local().portOf(broker) + ",BROKERS://127.0.0.1:";
-            cluster.configure(
-                    broker.brokerId(),
-                    "listeners=" + listeners + port,
-                    "advertised.listeners=" + listeners + proxy.port());
-        }
+        PROXIES.addTo(cluster);
         cluster.restore();
-    }
-
-    @AfterAll
-    static void closeProxies() throws IOException {
-        for (RejectingProxy proxy : PROXIES.values()) {
-            proxy.close();
-        }
     }
 
     /** Its proxy still accepts connections, so the leader is back before the others have a verdict. */
@@ -93,6 +68,34 @@ class AcknowledgedRecordsIT {
         cutOffLeader(Duration.ofSeconds(25));
     }
 
+    @Tag("thorough")
+    @Test
+    void aLeaderThatOnlyClientsReachKeepsServingWhatNoOtherReplicaCanTakeOver() throws Exception {
+        List<Integer> replicas = cluster.controllerFirst().reversed();
+        int leader = replicas.getFirst();
+        NumberedTopic replicated = new NumberedTopic(cluster, replicas, Map.of());
+        NumberedTopic alone = new NumberedTopic(cluster, List.of(leader), Map.of());
+
+        PROXIES.of(leader).stall();
+        try {
+            cluster.awaitState("another leader", replicated.name(), state -> state.leader() != leader);
+            await("a refusal by the former leader")
+                    .atMost(ItCluster.TIMEOUT)
+                    .until(() -> replicated.offerTo(leader) == Errors.NOT_LEADER_OR_FOLLOWER);
+            assertThat(alone.state().leader()).isEqualTo(leader);
+            alone.write(100);
+            alone.assertNothingLost();
+            cluster.awaitMetadata(
+                    "the same leader",
+                    alone.name(),
+                    only -> only.getFirst().leaderId.equals(Optional.of(leader)));
+        } finally {
+            PROXIES.of(leader).resume();
+        }
+        replicated.assertHealsWithoutLoss();
+        alone.assertHealsWithoutLoss();
+    }
+
     private static void cutOffLeader(Duration afterVerdict) throws Exception {
         List<Integer> replicas = cluster.controllerFirst().reversed();
         int leader = replicas.getFirst();
@@ -100,7 +103,7 @@ class AcknowledgedRecordsIT {
         topic.write(100);
         assertThat(topic.offerTo(leader)).isEqualTo(Errors.NONE);
 
-        PROXIES.get(leader).stall();
+        PROXIES.of(leader).stall();
         try {
             cluster.awaitState("another leader", topic.name(), state -> state.hasLeader() && state.leader() != leader);
             await("a refusal by the former leader")
@@ -113,7 +116,7 @@ class AcknowledgedRecordsIT {
                 return System.nanoTime() - end > 0;
             });
         } finally {
-            PROXIES.get(leader).resume();
+            PROXIES.of(leader).resume();
         }
         topic.assertHealsWithoutLoss();
     }

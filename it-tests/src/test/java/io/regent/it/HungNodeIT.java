@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.Signal;
 import io.regent.cli.node.ZooKeeperView;
-import io.regent.metadata.znode.BrokerZnode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +80,7 @@ class HungNodeIT {
             ActiveController before = cluster.nodes().controller();
             cluster.nodes().create(ItCluster.placed(TOPIC, List.of(List.of(kafka, regent))));
             cluster.nodes().awaitIsr(TOPIC, 2);
-            long registered = registration(view, kafka);
+            long registered = cluster.nodes().brokerEpochOf(kafka);
 
             cluster.nodes().signal(kafka, Signal.STOP);
             try {
@@ -94,16 +93,12 @@ class HungNodeIT {
             }
 
             cluster.nodes().awaitIsr(TOPIC, 2);
-            assertThat(registration(view, kafka))
+            assertThat(cluster.nodes().brokerEpochOf(kafka))
                     .as("the registration, which was not replaced")
                     .isEqualTo(registered);
             assertThat(cluster.nodes().controller().brokerId()).isEqualTo(regent);
             assertThat(cluster.nodes().controller().epoch()).isGreaterThan(before.epoch());
         }
-    }
-
-    private static long registration(ZooKeeperView view, int broker) throws Exception {
-        return view.client().exists(BrokerZnode.path(broker), false).getCzxid();
     }
 
     private static void createLedBy(ItCluster cluster, int leader) throws Exception {

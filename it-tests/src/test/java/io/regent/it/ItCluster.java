@@ -15,11 +15,14 @@ import io.regent.cli.node.ProcessState;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.Signal;
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.controller.zk.registry.SilenceReporter;
 import io.regent.lab.node.StoredLogs;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
@@ -309,7 +312,7 @@ final class ItCluster implements AutoCloseable {
 
     /**
      * Waits until all partitions of a topic have a leader and an ISR of this size, in ZooKeeper and in the metadata of every
-     * running broker.
+     * running broker. An ISR that still has a dead broker does not count.
      */
     void awaitIsr(String topic, int size) {
         awaitIsr(topic, size, TIMEOUT);
@@ -321,8 +324,9 @@ final class ItCluster implements AutoCloseable {
             await(size + " replicas in sync of " + topic).atMost(within).until(() -> {
                 List<PartitionState> states = statesOf(view, topic);
                 return states.stream()
-                                .allMatch(state ->
-                                        state.hasLeader() && state.isr().size() == size)
+                                .allMatch(state -> state.hasLeader()
+                                        && state.isr().size() == size
+                                        && state.isr().stream().noneMatch(this::isDead))
                         && allBrokersAnswer(
                                 topic,
                                 metadata -> metadata.size() == states.size()
@@ -338,6 +342,30 @@ final class ItCluster implements AutoCloseable {
      */
     void awaitMetadata(String what, String topic, Predicate<List<PartitionMetadata>> expected) {
         await(what + ", in the metadata of each broker").until(() -> allBrokersAnswer(topic, expected));
+    }
+
+    /** Whether this is a broker of the cluster whose process has ended. */
+    boolean isDead(int broker) {
+        NodeName node = NodeName.broker(broker);
+        return cluster.brokers().contains(node) && cluster.stateOf(node) == ProcessState.GONE;
+    }
+
+    /** The epoch of a registered broker. */
+    long brokerEpochOf(int broker) throws Exception {
+        try (ZooKeeperView view = zooKeeper()) {
+            return view.client().exists(BrokerZnode.path(broker), false).getCzxid();
+        }
+    }
+
+    /** Waits until most witnesses report a broker as silent, or until they do not. */
+    void awaitVerdict(int broker, boolean silent) {
+        try (ZooKeeperView view = zooKeeper()) {
+            await((silent ? "a verdict" : "no verdict") + " against broker " + broker)
+                    .until(
+                            () -> SilenceReporter.reports(view.client().getChildren(SilenceZnodes.PARENT, false))
+                                    .verdict(broker, Set.of()),
+                            witnesses -> witnesses.isEmpty() != silent);
+        }
     }
 
     /** Waits until a deleted topic is gone from ZooKeeper and from the metadata of every running broker. */

@@ -57,27 +57,26 @@ class LeaderRecoveryIT {
 
     @ParameterizedTest(name = "with a change of controller: {0}")
     @ValueSource(booleans = {false, true})
-    void anEligibleReplicaThatStoppedCleanlyLeadsAfterTheLastIsrMemberIsGone(boolean controllerChanges)
+    void aReplicaThatLeftTheIsrWaitsForTheLastMemberAndLeadsIfItsLogContainsThatOnes(boolean controllerChanges)
             throws Exception {
         try (ItCluster cluster = ItCluster.start(4, PATIENT)) {
             List<Integer> brokers = cluster.controllerFirst();
             int last = brokers.get(controllerChanges ? 0 : 1);
             int behind = brokers.get(2);
-            int eligible = brokers.get(3);
-            NumberedTopic topic = new NumberedTopic(cluster, List.of(last, behind, eligible), TWO_IN_SYNC);
+            int whole = brokers.get(3);
+            NumberedTopic topic = new NumberedTopic(cluster, List.of(last, behind, whole), TWO_IN_SYNC);
             cluster.shutDown(behind);
             topic.write(RECORDS);
-            cluster.shutDown(eligible);
+            cluster.shutDown(whole);
             topic.awaitIsrSize(1);
             cluster.kill(last);
-            cluster.startSupervised(behind);
+            cluster.cutUnflushedTails(last);
+            cluster.startSupervised(behind, whole);
             cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
-            cluster.startSupervised(eligible);
+            cluster.startSupervised(last);
 
-            assertThat(topic.awaitLeader()).isEqualTo(eligible);
-            cluster.awaitIsr(topic.name(), 2);
-            topic.write(1);
-            topic.assertNothingLost();
+            assertThat(topic.awaitLeader()).isEqualTo(whole);
+            topic.assertHealsWithoutLoss();
         }
     }
 

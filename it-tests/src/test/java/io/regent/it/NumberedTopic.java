@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.BrokerProbe;
+import io.regent.metadata.PartitionState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -39,6 +41,11 @@ final class NumberedTopic {
 
     /** A few records, so that half of a log's bytes are about half of its records. */
     private static final int BATCH_BYTES = 256;
+
+    private static final int SEND_TIMEOUT_MS = 2_000;
+
+    /** Far above the ids that a test's cluster hands out. */
+    private static final long UNASSIGNED_PRODUCER_ID = 1_000_000;
 
     private final String name = "numbers-" + TOPICS.incrementAndGet();
     private final ItCluster cluster;
@@ -80,13 +87,27 @@ final class NumberedTopic {
 
     /** Sends a record with acks=1 to this broker, leader or not, and returns its error. The record may be lost. */
     Errors offerTo(int broker) throws IOException {
-        byte[] value = Integer.toString(next++).getBytes(StandardCharsets.UTF_8);
-        ProduceRequestData data = new ProduceRequestData().setAcks((short) 1);
+        return send(broker, 1, MemoryRecords.withRecords(Compression.NONE, nextRecord()));
+    }
+
+    private SimpleRecord nextRecord() {
+        return new SimpleRecord(Integer.toString(next++).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The first batch of an idempotent producer. Its records must not be lost, so the test sends it until it is acknowledged. */
+    MemoryRecords idempotentBatch(int records) {
+        IntStream.range(next, next + records).forEach(acknowledged::add);
+        SimpleRecord[] batch = Stream.generate(this::nextRecord).limit(records).toArray(SimpleRecord[]::new);
+        return MemoryRecords.withIdempotentRecords(Compression.NONE, UNASSIGNED_PRODUCER_ID, (short) 0, 0, batch);
+    }
+
+    /** Sends one request to this broker, leader or not, and returns its error. */
+    Errors send(int broker, int acks, MemoryRecords records) throws IOException {
+        ProduceRequestData data = new ProduceRequestData().setAcks((short) acks).setTimeoutMs(SEND_TIMEOUT_MS);
         data.topicData()
                 .add(new TopicProduceData()
                         .setName(name)
-                        .setPartitionData(List.of(new PartitionProduceData()
-                                .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value))))));
+                        .setPartitionData(List.of(new PartitionProduceData().setRecords(records))));
         ProduceRequest request = ProduceRequest.forCurrentMagic(data).build();
         try (BrokerProbe probe = cluster.probe(NodeName.broker(broker))) {
             return probe.send(request.apiKey(), request.version(), request)
@@ -97,9 +118,15 @@ final class NumberedTopic {
         }
     }
 
-    /** Waits until the partition has a leader in ZooKeeper, and returns it. */
+    /** The partition's state in ZooKeeper. */
+    PartitionState state() {
+        return cluster.awaitState("the state of " + name, name, PartitionState::exists);
+    }
+
+    /** Waits until the partition has a leader in ZooKeeper that is not dead, and returns it. */
     int awaitLeader() {
-        return cluster.awaitState("a leader of " + name, name, state -> state.hasLeader())
+        return cluster.awaitState(
+                        "a leader of " + name, name, state -> state.hasLeader() && !cluster.isDead(state.leader()))
                 .leader();
     }
 

@@ -1,0 +1,92 @@
+package io.regent.it;
+
+import static io.regent.it.FailureSequences.RECORDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.Signal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two of Apache Kafka's brokers fare no worse with a Regent controller than with their own. */
+@Tag("thorough")
+class KafkaPairIT {
+    private static final Duration SESSION = Duration.ofSeconds(6);
+
+    @TempDir
+    private Path directory;
+
+    @AutoClose
+    private ItCluster cluster;
+
+    @AutoClose
+    private ControllerNode controller;
+
+    private void startBrokers(String peer) throws Exception {
+        cluster = ItCluster.startZooKeeperFor(
+                2,
+                Map.of(
+                        "zookeeper.session.timeout.ms",
+                        Long.toString(SESSION.toMillis()),
+                        "auto.leader.rebalance.enable",
+                        "false"),
+                new MixedLauncher().kafka(peer, 1, 2));
+        cluster.restore();
+        controller = new ControllerNode(cluster, directory);
+    }
+
+    @Test
+    void joiningTakesNoLeaderFromBrokersThatHaveRegisteredAgainSinceTheirElection() throws Exception {
+        startBrokers("kafka-3.9");
+        String topic = "older";
+        try (Admin admin = cluster.admin()) {
+            admin.createTopics(List.of(ItCluster.placed(topic, List.of(List.of(1, 2, 3), List.of(2, 1, 3)))))
+                    .all()
+                    .get();
+        }
+        cluster.awaitIsr(topic, 2);
+        long registered = Math.max(cluster.brokerEpochOf(1), cluster.brokerEpochOf(2));
+        cluster.local().signal(NodeName.ZOOKEEPER, Signal.STOP);
+        Thread.sleep(SESSION.multipliedBy(3).dividedBy(2));
+        cluster.local().signal(NodeName.ZOOKEEPER, Signal.CONT);
+        await("new registrations")
+                .atMost(ItCluster.TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> Math.min(cluster.brokerEpochOf(1), cluster.brokerEpochOf(2)) > registered);
+        cluster.controller();
+        cluster.awaitIsr(topic, 2);
+        List<String> leaders = cluster.leadersOf(topic);
+
+        controller.start();
+
+        // The new controller has decided on the older partitions before it creates a topic.
+        new NumberedTopic(cluster, List.of(1, 2), Map.of()).write(1);
+        assertThat(cluster.leadersOf(topic)).isEqualTo(leaders);
+    }
+
+    /** Kafka 2.4 does not say in which leader epoch a follower's log ends. */
+    @Test
+    void brokersOfKafka24ThatDieInTurnLoseNothingThoughTheLastLosesItsTail() throws Exception {
+        startBrokers("kafka-2.4");
+        controller.start();
+        NumberedTopic topic = new NumberedTopic(cluster, List.of(1, 2), Map.of());
+        topic.write(RECORDS);
+
+        cluster.kill(2);
+        topic.awaitIsrSize(1);
+        cluster.kill(1);
+        cluster.cutUnflushedTails(1);
+        cluster.startSupervised(2);
+        cluster.startSupervised(1);
+
+        topic.assertHealsWithoutLoss();
+    }
+}

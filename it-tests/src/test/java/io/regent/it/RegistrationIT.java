@@ -77,10 +77,10 @@ class RegistrationIT {
     void aLeaderThatDiesWithKafkasControllerAndIsBackAtOnceWithoutItsTailLosesNothing() throws Exception {
         try (ItCluster cluster = ItCluster.startZooKeeperFor(
                 3,
-                Map.of("zookeeper.session.timeout.ms", "10000", "auto.leader.rebalance.enable", "false"),
+                Map.of("zookeeper.session.timeout.ms", "25000", "auto.leader.rebalance.enable", "false"),
                 new MixedLauncher().kafka("kafka-3.9", 1, 2))) {
-            // The controller's session ends last, so the next controller begins when the leader's old one has ended.
-            cluster.configure(1, "zookeeper.session.timeout.ms=16000");
+            // The leader's old session outlasts its restart, also on a busy machine. The controller's ends after it.
+            cluster.configure(1, "zookeeper.session.timeout.ms=40000");
             cluster.configure(3, "regent.node.roles=broker");
             cluster.startSupervised(1);
             cluster.startSupervised(2, 3);

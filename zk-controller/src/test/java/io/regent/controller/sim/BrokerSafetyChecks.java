@@ -48,8 +48,8 @@ final class BrokerSafetyChecks {
     /** How often a leader retried at once, within one second. */
     private final Map<Leader, Retries> retriesAtOnce = new HashMap<>();
 
-    /** By broker, since when and when last it accepted writes although it could know of a suspicion. */
-    private final Map<Integer, Unfenced> unfenced = new HashMap<>();
+    /** By leader, since when and when last it accepted writes although it could know of a suspicion. */
+    private final Map<Leader, Unfenced> unfenced = new HashMap<>();
 
     private record Unfenced(long sinceMs, long seenMs) {}
 
@@ -98,16 +98,18 @@ final class BrokerSafetyChecks {
     }
 
     /** @param isSuspected whether this Regent broker reaches ZooKeeper, and is reported there or has lost its registration */
-    void acceptedWrite(int broker, boolean isSuspected) {
-        Unfenced before = unfenced.remove(broker);
+    void acceptedWrite(int broker, PartitionId partition, boolean isSuspected) {
+        Leader leader = new Leader(broker, partition);
+        Unfenced before = unfenced.remove(leader);
         long nowMs = clock.nowMs();
         if (isSuspected) {
             long sinceMs = before == null || nowMs - before.seenMs() > PAUSED_MS ? nowMs : before.sinceMs();
-            unfenced.put(broker, new Unfenced(sinceMs, nowMs));
+            unfenced.put(leader, new Unfenced(sinceMs, nowMs));
             check(
                     nowMs - sinceMs <= FENCING_MS,
-                    "suspected broker {} has accepted writes for {} ms",
+                    "suspected broker {} has accepted writes to {} for {} ms",
                     broker,
+                    partition,
                     nowMs - sinceMs);
         }
     }

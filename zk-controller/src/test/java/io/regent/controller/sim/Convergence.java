@@ -5,7 +5,6 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.TopicImage;
-import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import io.regent.metadata.znode.TopicZnode;
@@ -57,7 +56,7 @@ final class Convergence {
             }
         });
         world.nodes().values().stream().filter(this::canBeWell).forEach(this::leadsInTime);
-        controller.ifPresent(this::image);
+        controller.filter(SimNode::runsController).ifPresent(this::image);
         Set<Integer> live = new TreeSet<>(registered());
         controller.ifPresent(node -> live.add(node.id()));
         world.nodes().values().stream()
@@ -91,14 +90,12 @@ final class Convergence {
     }
 
     private Optional<SimNode> findController() {
+        Optional<SimNode> holder = world.controllerNode();
         List<SimNode> controllers = world.nodes().values().stream()
-                .filter(SimNode::isActiveController)
+                .filter(node -> node.isActiveController() || (node.role().isKafka() && holder.equals(Optional.of(node))))
                 .toList();
         expect(controllers.size() == 1, "{} nodes are the active controller", controllers.size());
-        Optional<Long> owner = znodes.get(ControllerZnode.PATH).map(SimTree.Node::owner);
-        boolean named = controllers.stream()
-                .anyMatch(node -> owner.equals(node.session().handle().map(handle -> handle.sessionId())));
-        expect(named, "/controller does not name the active controller");
+        expect(holder.filter(controllers::contains).isPresent(), "/controller does not name the active controller");
         boolean wanted =
                 world.nodes().values().stream().anyMatch(node -> node.role().isPreferred());
         expect(

@@ -22,6 +22,9 @@ final class FinalRecovery {
     /** This many checks in a row must find the cluster recovered, under one controller. */
     private static final int LOOKS = 3;
 
+    /** A wrong controller epoch takes up to ten terms to correct, and each node that an operator restarts may cost two. */
+    private static final int MAX_TERMS = 25;
+
     private final SimWorld world;
 
     private FinalRecovery(SimWorld world) {
@@ -59,10 +62,14 @@ final class FinalRecovery {
         List<String> unfinished = List.of("nothing was checked");
         int looks = 0;
         int term = 0;
+        int termsBefore = world.safetyChecks().terms();
         for (long waitedMs = 0; waitedMs < HEALING_MS; waitedMs += LOOK_MS) {
             help.run();
             world.nodes().values().forEach(FinalRecovery::goOn);
             world.pass(LOOK_MS);
+            if (world.safetyChecks().terms() - termsBefore > MAX_TERMS) {
+                return "more than " + MAX_TERMS + " controller terms follow the last fault";
+            }
             unfinished = new ArrayList<>(Convergence.unfinished(world, needOperator()));
             unfinished.addAll(PlanConvergence.unfinished(world, needOperator()));
             if (!isPlanSettled.getAsBoolean()) {

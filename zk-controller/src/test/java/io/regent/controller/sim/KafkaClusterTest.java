@@ -40,7 +40,7 @@ class KafkaClusterTest {
             try (SimWorld world = new SimWorld(seed, false)) {
                 boolean ofKafka = world.brokerIds().stream()
                         .allMatch(id -> world.nodes().get(id).role().isKafka());
-                if (ofKafka && world.brokerIds().size() == 3 && !world.isUncleanAllowed()) {
+                if (ofKafka && world.brokerIds().size() == 3 && !world.isUncleanAllowed() && !world.hasFixedTopics()) {
                     return seed;
                 }
             }

@@ -23,6 +23,7 @@ final class KafkaRegistration implements ZkSession.Listener {
 
     private final SimSession session;
     private BrokerRegistration wanted;
+    private Runnable onRegistered;
     private ZkHandle registeredIn;
     private long epoch = -1;
 
@@ -35,7 +36,9 @@ final class KafkaRegistration implements ZkSession.Listener {
         return epoch;
     }
 
-    void register(BrokerRegistration broker) {
+    /** @param listener runs after each registration */
+    void register(BrokerRegistration broker, Runnable listener) {
+        onRegistered = listener;
         session.thread().execute(() -> {
             wanted = broker;
             session.addListener(this);
@@ -94,6 +97,7 @@ final class KafkaRegistration implements ZkSession.Listener {
     private void registered(ZkHandle handle, long czxid) {
         registeredIn = handle;
         epoch = czxid;
+        onRegistered.run();
     }
 
     /** The znode exists already: from a call whose reply was lost, or from an earlier session of this broker. */

@@ -37,6 +37,8 @@ final class MoveChecks {
     /** What a tool last wrote into {@code /admin/reassign_partitions}. */
     private Map<PartitionId, Replicas> ordered = Map.of();
 
+    private int minIsr;
+
     /** A move that the plan has begun, and whose removed replicas are still in the topic's znode. */
     private static final class Running {
         final Move move;
@@ -57,6 +59,12 @@ final class MoveChecks {
     MoveChecks(SimWorld world) {
         this.world = world;
         this.znodes = world.safetyChecks();
+        this.minIsr = world.minIsr();
+    }
+
+    /** A controller that may not read {@code min.insync.replicas} moves replicas without regard to it, as Apache Kafka's does. */
+    void minIsrWasDenied() {
+        minIsr = 1;
     }
 
     List<PartitionId> moving() {
@@ -230,7 +238,7 @@ final class MoveChecks {
                 move,
                 head.command());
         check(
-                move.to().size() >= Math.min(world.minIsr(), old.size()),
+                move.to().size() >= Math.min(minIsr, old.size()),
                 "{} leaves fewer replicas than min.insync.replicas",
                 move);
         Replicas isr = isrs.getOrDefault(partition, Replicas.NONE);
@@ -313,7 +321,7 @@ final class MoveChecks {
 
     /** Whether a leader with these replicas accepts acks=all. */
     private boolean hasMinIsr(Replicas isr, Replicas replicas) {
-        return isr.filter(replicas::contains).size() >= Math.min(world.minIsr(), replicas.size());
+        return isr.filter(replicas::contains).size() >= Math.min(minIsr, replicas.size());
     }
 
     private void check(boolean holds, String what, Object... about) {

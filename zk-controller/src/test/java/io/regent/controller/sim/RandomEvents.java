@@ -12,6 +12,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,9 @@ final class RandomEvents {
     /** Longer than an old leader may continue to accept writes. */
     private static final int LONGEST_CUT_MS = 25_000;
 
+    private static final int LONGEST_IDLE_MS = 20_000;
+    private static final int LONGEST_MISTAKE_MS = 30_000;
+
     private static final int VERDICTS_IN_A_ROW = 12;
     private static final int LONGEST_STORM_MS = 4_000;
 
@@ -38,6 +42,12 @@ final class RandomEvents {
     private final RandomTargets targets;
     private final ManualZnodeWrites manualWrites;
     private final RandomOperators operators;
+
+    /** By node, the time before which it is not started again. */
+    private final Map<Integer, Long> absentUntilMs = new HashMap<>();
+
+    /** When an operator corrects the present mistake. */
+    private long correctionMs;
 
     RandomEvents(SimWorld world) {
         this.world = world;
@@ -49,7 +59,25 @@ final class RandomEvents {
 
     /** Causes one random event, and lets some time pass. */
     void happen() {
-        switch (clock.chance(35)) {
+        if (clock.chance(5) >= 2) {
+            fail();
+        } else if (world.hasFixedTopics()) {
+            provokeElections();
+        } else {
+            administer();
+        }
+        if (!world.hasFixedTopics() && clock.oneIn(12)) {
+            manualWrites.happen();
+        }
+        if (!world.hasFixedTopics() && clock.oneIn(3)) {
+            operators.happen();
+        }
+        restart();
+        world.pass(clock.oneIn(5) ? clock.chance(4_000) : clock.chance(250));
+    }
+
+    private void administer() {
+        switch (clock.chance(16)) {
             case 0, 1, 2, 3, 4, 5 -> create();
             case 6 -> expand();
             case 7 -> delete();
@@ -58,33 +86,46 @@ final class RandomEvents {
             case 12 -> elect();
             case 13 -> manualWrites.orderDeletion();
             case 14 -> manualWrites.orderReassignment();
-            case 15, 16 -> kill();
-            case 17 -> stop();
-            case 18 -> pause(oftenTheController(), clock.chance(LONGEST_PAUSE_MS));
-            case 19, 20 -> disconnect();
-            case 21 -> partitionFromZooKeeper();
-            case 22 -> expire();
-            case 23 -> failServer();
-            case 24 -> failEnsemble();
-            case 25 -> slowServer();
-            case 26 -> cutLinks();
-            case 27 -> breakLink();
-            case 28 -> suspect();
-            case 29 -> changeAddresses();
-            case 30 -> crash();
-            case 31 -> manualWrites.recreateTopic();
-            case 32 -> staggeredDeaths();
-            case 33 -> pausesInTurn();
+            default -> manualWrites.recreateTopic();
+        }
+    }
+
+    /** These worlds have more elections instead: of leaders, and between the controllers of Regent and of Apache Kafka. */
+    private void provokeElections() {
+        switch (clock.chance(8)) {
+            case 0 -> manualWrites.removeController();
+            case 1 -> elect();
+            case 2, 3 -> staggeredDeaths();
+            case 4 -> idleProducers();
+            default -> manualWrites.createTopic(targets.topic());
+        }
+    }
+
+    private void fail() {
+        switch (clock.chance(21)) {
+            case 0, 1 -> kill();
+            case 2 -> stop();
+            case 3 -> pause(oftenTheController(), clock.chance(LONGEST_PAUSE_MS));
+            case 4, 5 -> disconnect();
+            case 6 -> partitionFromZooKeeper();
+            case 7 -> expire();
+            case 8 -> failServer();
+            case 9 -> failEnsemble();
+            case 10 -> slowServer();
+            case 11 -> cutLinks();
+            case 12 -> breakLink();
+            case 13 -> suspect();
+            case 14 -> changeAddresses();
+            case 15 -> crash();
+            case 16 -> staggeredDeaths();
+            case 17 -> pausesInTurn();
             default -> rareEvent();
         }
-        if (clock.oneIn(12)) {
-            manualWrites.happen();
-        }
-        if (clock.oneIn(3)) {
-            operators.happen();
-        }
-        restart();
-        world.pass(clock.oneIn(5) ? clock.chance(4_000) : clock.chance(250));
+    }
+
+    /** A random mistake of an operator. */
+    Misconfiguration.Made mistake() {
+        return world.misconfiguration().choose(oftenTheController());
     }
 
     /** Repairs the znodes that were overwritten with garbage. */
@@ -97,12 +138,31 @@ final class RandomEvents {
     }
 
     private void rareEvent() {
-        switch (clock.chance(5)) {
+        switch (clock.chance(8)) {
             case 0 -> manualWrites.removeController();
             case 1 -> failLogDirectory();
             case 2 -> reportFalseDeaths();
             case 3 -> forgeControllerEpoch();
-            default -> bounce();
+            case 4 -> bounce();
+            case 5 -> idleProducers();
+            default -> misconfigure();
+        }
+    }
+
+    private void idleProducers() {
+        int ms = clock.chance(LONGEST_IDLE_MS);
+        world.trace().add("the producers are idle for " + ms + " ms");
+        world.producers().idleFor(ms);
+    }
+
+    private void misconfigure() {
+        if (!world.misconfiguration().exists()) {
+            Misconfiguration.Made made = mistake();
+            world.misconfiguration().make(made);
+            correctionMs = clock.nowMs() + clock.chance(LONGEST_MISTAKE_MS);
+            if (made.mistake().disablesBroker()) {
+                made.node().kill();
+            }
         }
     }
 
@@ -113,7 +173,7 @@ final class RandomEvents {
 
     /** Often the active controller, whose failures test more than those of other nodes. */
     private SimNode oftenTheController() {
-        return clock.oneIn(2) ? world.activeController().orElseGet(this::node) : node();
+        return clock.oneIn(2) ? world.controllerNode().orElseGet(this::node) : node();
     }
 
     private void request(Event.Request request) {
@@ -169,8 +229,11 @@ final class RandomEvents {
 
     /** Starts nodes that are down, sooner or later. */
     private void restart() {
+        if (clock.nowMs() >= correctionMs) {
+            world.misconfiguration().correct();
+        }
         for (SimNode node : world.nodes().values()) {
-            if (!node.isUp() && clock.oneIn(6)) {
+            if (!node.isUp() && clock.nowMs() >= absentUntilMs.getOrDefault(node.id(), 0L) && clock.oneIn(6)) {
                 world.trace().add("node " + node.id() + " starts");
                 if (clock.oneIn(2)) {
                     node.disk().repair();
@@ -185,24 +248,11 @@ final class RandomEvents {
         if (node.isUp()) {
             world.trace().add("node " + node.id() + " is killed");
             node.kill();
-            noticeDeath(node);
+            world.noticeDeath(node);
         }
     }
 
-    /** Half of the deaths are noticed by closed connections. */
-    private void noticeDeath(SimNode node) {
-        if (clock.oneIn(2)) {
-            world.nodes()
-                    .values()
-                    .forEach(other -> clock.after(20 + clock.chance(100), () -> {
-                        if (!node.isUp()) {
-                            other.suspect(node.id());
-                        }
-                    }));
-        }
-    }
-
-    /** Several nodes die within moments, some with their machines. */
+    /** Several nodes die within moments, some with their machines or disks. Some stay away for longer than the controller waits. */
     private void staggeredDeaths() {
         for (SimNode node : world.nodes().values()) {
             if (!clock.oneIn(3)) {
@@ -212,15 +262,28 @@ final class RandomEvents {
     }
 
     private void die(SimNode node) {
-        if (node.isUp()) {
-            boolean losesPower = clock.oneIn(2);
-            world.trace().add("node " + node.id() + (losesPower ? " loses its power" : " is killed"));
-            if (losesPower) {
+        if (!node.isUp()) {
+            return;
+        }
+        switch (clock.chance(8)) {
+            case 0 -> {
+                world.trace().add("node " + node.id() + " loses its disk");
+                node.loseDisk();
+            }
+            case 1, 2, 3 -> {
+                world.trace().add("node " + node.id() + " loses its power");
                 node.losePower();
-            } else {
+            }
+            default -> {
+                world.trace().add("node " + node.id() + " is killed");
                 node.kill();
             }
-            noticeDeath(node);
+        }
+        world.noticeDeath(node);
+        if (clock.oneIn(8)) {
+            long ms = SimController.RECOVERY_TIMEOUT_MS + SimNode.SESSION_TIMEOUT_MS + clock.chance(LONGEST_OUTAGE_MS);
+            world.trace().add("node " + node.id() + " stays away for " + ms + " ms");
+            absentUntilMs.put(node.id(), clock.nowMs() + ms);
         }
     }
 
@@ -237,7 +300,7 @@ final class RandomEvents {
         if (node.isUp()) {
             world.trace().add("the machine of node " + node.id() + " fails");
             node.losePower();
-            noticeDeath(node);
+            world.noticeDeath(node);
             if (clock.oneIn(2)) {
                 node.start();
             }
@@ -255,7 +318,7 @@ final class RandomEvents {
     /** Any program that reaches the port can send one. */
     private void forgeControllerEpoch() {
         SimNode node = node();
-        if (node.isRunning()) {
+        if (node.isRunning() && !world.hasKafkaController()) {
             int epoch =
                     clock.oneIn(2) ? Integer.MAX_VALUE : world.safetyChecks().controllerEpoch() + 1 + clock.chance(20);
             world.trace().add("node " + node.id() + " is sent a request of controller epoch " + epoch);
@@ -443,7 +506,7 @@ final class RandomEvents {
 
     private void failLogDirectory() {
         SimNode node = node();
-        if (node.isRunning()) {
+        if (node.isRunning() && !world.hasKafkaController()) {
             world.trace().add("a log directory of node " + node.id() + " fails");
             node.failLogDirectory(clock.chance(2));
         }

@@ -14,8 +14,9 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Checks that a record which was acknowledged with acks=all survives for as long as any replica has it. The only exception is an
- * unclean election, which must follow the real end of the ISR's sessions.
+ * Checks that a committed record survives: one that was acknowledged with acks=all, or that a consumer has read. It may be lost if
+ * no replica has it any more, where {@link DamagedLogs} excuses it, or by an unclean election that follows the real end of the ISR's
+ * sessions.
  */
 final class RecordChecks {
 
@@ -24,7 +25,8 @@ final class RecordChecks {
 
     private final SimWorld world;
     private final SafetyChecks znodes;
-    private final Map<Key, List<Integer>> acknowledged = new HashMap<>();
+    private final DamagedLogs damagedLogs;
+    private final Map<Key, List<Integer>> committed = new HashMap<>();
 
     /** The leader epoch of the last unclean election. What older leaders still acknowledge is lost by it. */
     private final Map<Key, Integer> uncleanEpochs = new HashMap<>();
@@ -37,22 +39,66 @@ final class RecordChecks {
     RecordChecks(SimWorld world) {
         this.world = world;
         this.znodes = world.safetyChecks();
+        this.damagedLogs = new DamagedLogs(world);
     }
 
-    /** A leader acknowledges the last record of its log, and so all before it. */
-    void acknowledged(PartitionId partition, int broker, SimBroker.Replica leader) {
+    /** The high watermark of a leader has reached the end of its log. */
+    void committed(PartitionId partition, int broker, SimBroker.Replica leader) {
         Key key = new Key(leader.topicId, partition.partition());
         if (leader.leaderEpoch < uncleanEpochs.getOrDefault(key, 0)
                 || znodes.wasRemovedByHand(partition.topic(), leader.topicId)) {
             return;
         }
-        List<Integer> before = acknowledged.getOrDefault(key, List.of());
+        List<Integer> before = committed.getOrDefault(key, List.of());
         int kept = leader.log.sameAs(before);
+        if (kept == leader.log.records().size() && !isCurrent(partition, leader)) {
+            // A former leader shows only records that were committed before.
+            return;
+        }
         if (kept < before.size()) {
-            world.violate("acknowledged records of " + partition + " are lost: leader " + broker + " lacks "
+            world.violate("committed records of " + partition + " are lost: leader " + broker + " lacks "
                     + before.subList(kept, before.size()));
         }
-        acknowledged.put(key, List.copyOf(leader.log.records()));
+        committed.put(key, List.copyOf(leader.log.records()));
+        damagedLogs.committed(partition, leader.isr, kept < leader.log.records().size());
+    }
+
+    private boolean isCurrent(PartitionId partition, SimBroker.Replica leader) {
+        PartitionState state = znodes.states().get(partition);
+        return state != null && znodes.isOf(partition, leader.topicId) && state.leaderEpoch() == leader.leaderEpoch;
+    }
+
+    /** A broker begins to lead. If no controller has noticed its restart, there was no election. */
+    void leads(PartitionId partition, int broker, SimBroker.Replica leader) {
+        if (isCurrent(partition, leader)) {
+            forgetExcusedLoss(partition, broker, leader.isr);
+        }
+    }
+
+    private void forgetExcusedLoss(PartitionId partition, int leader, Replicas isr) {
+        if (!isComplete(leader, partition)
+                && damagedLogs.excusesLoss(partition, isr.filter(id -> !isComplete(id, partition)))) {
+            world.trace().add("leader " + leader + " of " + partition + " lacks records, as it could in Kafka");
+            keepOnlyCopiesOn(partition, Replicas.of(leader));
+        }
+    }
+
+    private boolean isComplete(int broker, PartitionId partition) {
+        List<Integer> records = committed.getOrDefault(key(partition), List.of());
+        return usableLog(broker, partition).map(log -> log.sameAs(records)).orElse(0) == records.size();
+    }
+
+    /** This broker is dead, and has lost the ends of its logs or all of them. */
+    void logsWereDamaged(SimNode broker) {
+        znodes.states().keySet().stream()
+                .filter(partition -> znodes.assignment(partition).replicas().contains(broker.id()))
+                .filter(partition -> !isComplete(broker.id(), partition))
+                .forEach(partition -> damagedLogs.add(partition, broker, id -> isComplete(id, partition)));
+        copiesWereLost();
+    }
+
+    void queryWasRefused(PartitionId partition) {
+        damagedLogs.queryWasRefused(partition);
     }
 
     /** Logs were cut, or are out of reach until an operator helps. Records that no replica has any more cannot be kept. */
@@ -69,7 +115,7 @@ final class RecordChecks {
                 .mapToObj(id -> usableLog(id, partition))
                 .flatMap(Optional::stream)
                 .toList();
-        acknowledged.computeIfPresent(
+        committed.computeIfPresent(
                 key(partition),
                 (key, records) -> records.subList(
                         0,
@@ -89,6 +135,7 @@ final class RecordChecks {
 
     /** A transaction was committed, and {@link SafetyChecks} has seen it. */
     void agreed(SimZooKeeper.Txn txn) {
+        damagedLogs.agreed(txn);
         for (SimTree.Change change : txn.changes()) {
             if (txn.session() == 0 || change.isDeletion()) {
                 continue;
@@ -106,20 +153,22 @@ final class RecordChecks {
     private void reassigned(PartitionId partition) {
         Replicas isr = znodes.states().get(partition).isr();
         if (isr.stream()
-                .anyMatch(id -> usableLog(id, partition).map(SimLog::isCut).orElse(true))) {
+                .anyMatch(id -> usableLog(id, partition).isEmpty() || (damagedLogs.isDamaged(partition, id) && !isComplete(id, partition)))) {
             keepOnlyCopiesOn(partition, znodes.assignment(partition).target().union(isr));
         }
     }
 
     private void stateWritten(PartitionId partition, SimTree.Change change) {
         PartitionState after = znodes.states().get(partition);
-        if (!after.hasLeader()) {
-            return;
+        Optional<PartitionState> previous = before(partition, change);
+        if (after.hasLeader()) {
+            previous.filter(before -> !before.isr().contains(after.leader()) && !hasJoinedIsr(partition, before, after))
+                    .ifPresent(before -> electedOutsideIsr(partition, before, after));
+            previous.filter(before -> before.leaderEpoch() < after.leaderEpoch())
+                    .ifPresent(before -> forgetExcusedLoss(partition, after.leader(), before.isr()));
+            ledMs.put(partition, world.clock().nowMs());
         }
-        before(partition, change)
-                .filter(before -> !before.isr().contains(after.leader()) && !hasJoinedIsr(partition, before, after))
-                .ifPresent(before -> electedOutsideIsr(partition, before, after));
-        ledMs.put(partition, world.clock().nowMs());
+        previous.ifPresent(before -> damagedLogs.stateChanged(partition, before, after));
     }
 
     /** The request that adds a replica to the ISR may end a reassignment, and make it the leader in the same write. */
@@ -150,18 +199,22 @@ final class RecordChecks {
     private void electedOutsideIsr(PartitionId partition, PartitionState before, PartitionState after) {
         long sinceMs = ledMs.getOrDefault(partition, 0L) - UNSEEN_MS;
         Replicas neverGone = before.isr()
+                .union(damagedLogs.removedOnSuspicion(partition))
                 .filter(id ->
                         !world.nodes().get(id).wasGoneSince(sinceMs) && !hasNothingMore(id, after.leader(), partition));
         if (!neverGone.isEmpty()) {
             world.violate(partition + " gets a leader outside its ISR while the sessions of " + neverGone + " last: "
                     + before + ", then " + after);
         }
-        if (after.recovery() == LeaderRecovery.RECOVERING) {
+        // The state shows an unclean election only if the controller knows that all brokers have Kafka 3.2 or newer.
+        if (after.recovery() == LeaderRecovery.RECOVERING || (world.isUncleanAllowed() && world.hasFixedTopics())) {
             if (!world.isUncleanAllowed()) {
                 world.violate("unclean leader of " + partition + ": " + before + ", then " + after);
             }
             uncleanEpochs.put(key(partition), after.leaderEpoch());
             keepOnlyCopiesOn(partition, Replicas.of(after.leader()));
+        } else if (isComplete(after.leader(), partition) && before.isr().stream().noneMatch(id -> isComplete(id, partition))) {
+            world.counters().reach(Situation.COMPLETE_LOG_PREFERRED_TO_DAMAGED_ISR);
         }
     }
 }

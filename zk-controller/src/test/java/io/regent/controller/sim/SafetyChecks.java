@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.event.ControllerRequests.TopicRef;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
@@ -55,6 +56,10 @@ final class SafetyChecks {
     private final Map<String, TopicId> marked = new HashMap<>();
     private final Set<PartitionId> rewritten = new HashSet<>();
     private final Set<TopicId> everCreated = new HashSet<>();
+    /** The sessions of brokers that write their ISRs themselves. */
+    private final Set<Long> isrWriters = new HashSet<>();
+
+    private int terms;
     private int termEpoch;
     /** Higher than {@link #termEpoch} after an older epoch was restored by hand. */
     private int highestEpoch;
@@ -95,6 +100,11 @@ final class SafetyChecks {
     /** The last readable controller epoch in ZooKeeper. */
     int controllerEpoch() {
         return termEpoch;
+    }
+
+    /** How many terms have begun. */
+    int terms() {
+        return terms;
     }
 
     /** The transaction that wrote the present controller epoch. */
@@ -155,6 +165,18 @@ final class SafetyChecks {
         return topic(topic).map(TopicZnode.Content::id).orElse(TopicId.NONE);
     }
 
+    /** The name of a topic that exists. */
+    String nameOf(TopicRef topic) {
+        return topic.isById()
+                ? topics.keySet().stream().filter(name -> idOf(name).equals(topic.id())).findFirst().orElseThrow()
+                : topic.name();
+    }
+
+    /** The broker with this session writes its ISRs itself. */
+    void writesIsrItself(long session) {
+        isrWriters.add(session);
+    }
+
     void deletionRequested(String topic) {
         requestedDeletions.add(topic);
     }
@@ -185,7 +207,8 @@ final class SafetyChecks {
     }
 
     /** A response had this partition state. */
-    void stateIsAnswered(TopicId topic, int partition, PartitionState state) {
+    void stateIsAnswered(TopicRef named, int partition, PartitionState state) {
+        TopicId topic = named.isById() ? named.id() : idOf(named.name());
         check(
                 history.getOrDefault(Replica.of(topic, partition), Set.of()).contains(state),
                 "a response had a state of {}-{} that never was in ZooKeeper: {}",
@@ -267,7 +290,7 @@ final class SafetyChecks {
             if (!content) {
                 continue;
             }
-            if (isGuarded(change.path()) && !byHand && termEpoch > 0) {
+            if (isGuarded(change.path()) && !byHand && !isOfLeader(txn) && termEpoch > 0) {
                 check(
                         txn.session() == termSession,
                         "{} is written by session {}, while session {} is the controller in epoch {}",
@@ -278,7 +301,7 @@ final class SafetyChecks {
             }
             if (change.path().startsWith(TOPICS)) {
                 try {
-                    underTopics(txn.zxid(), change, byHand, touched);
+                    underTopics(txn, change, byHand, touched);
                 } catch (BadZnodeException e) {
                     check(byHand, "{}", e.getMessage());
                 }
@@ -287,6 +310,11 @@ final class SafetyChecks {
             }
         }
         touched.forEach(this::holdsTogether);
+    }
+
+    /** Whether a leader writes its ISR. The writes of a controller have a second operation, which checks its epoch. */
+    private boolean isOfLeader(SimZooKeeper.Txn txn) {
+        return isrWriters.contains(txn.session()) && txn.request() != null && txn.request().ops().size() == 1;
     }
 
     /** A deletion znode refers to the topic that existed when it was created, if any. */
@@ -317,6 +345,7 @@ final class SafetyChecks {
                     : ControllerEpochZnode.decode(change.after().data());
             check(epoch >= termEpoch || txn.session() == 0, "the controller epoch falls to {}", epoch);
             if (epoch > termEpoch) {
+                terms++;
                 termEpoch = epoch;
                 highestEpoch = Math.max(highestEpoch, epoch);
                 wonIn = txn.zxid();
@@ -329,15 +358,15 @@ final class SafetyChecks {
         }
     }
 
-    private void underTopics(long zxid, SimTree.Change change, boolean byHand, List<PartitionId> touched)
+    private void underTopics(SimZooKeeper.Txn txn, SimTree.Change change, boolean byHand, List<PartitionId> touched)
             throws BadZnodeException {
         String below = change.path().substring(TOPICS.length());
         int slash = below.indexOf('/');
         if (slash < 0) {
-            topicChanged(zxid, below, change, byHand, touched);
+            topicChanged(txn.zxid(), below, change, byHand, touched);
         } else if (below.endsWith(STATE)) {
             PartitionId partition = partitionAt(below);
-            stateChanged(partition, change, byHand);
+            stateChanged(partition, change, byHand, isOfLeader(txn));
             touched.add(partition);
         }
     }
@@ -413,7 +442,7 @@ final class SafetyChecks {
                 after);
     }
 
-    private void stateChanged(PartitionId partition, SimTree.Change change, boolean byHand) throws BadZnodeException {
+    private void stateChanged(PartitionId partition, SimTree.Change change, boolean byHand, boolean byLeader) throws BadZnodeException {
         if (change.isDeletion()) {
             states.remove(partition);
             return;
@@ -429,7 +458,7 @@ final class SafetyChecks {
             return;
         }
         removedByHand.getOrDefault(partition.topic(), Set.of()).forEach(former -> isDurable(former, partition, after));
-        check(after.controllerEpoch() == termEpoch, "{} is written under an old epoch: {}", partition, after);
+        check(byLeader || after.controllerEpoch() == termEpoch, "{} is written under an old epoch: {}", partition, after);
         if (before == null) {
             return;
         }

@@ -1,5 +1,7 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.transport.BrokerResponse;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderConfirmation;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogEnd;
@@ -44,7 +46,7 @@ import org.apache.kafka.common.requests.UpdateMetadataResponse;
 
 /**
  * A broker from one start to the next: its replicas, its metadata, and how it handles a controller's requests. Checks and
- * errors are those of Apache Kafka 3.9's brokers in ZooKeeper mode; where Regent's brokers are more lenient, a broker of
+ * errors are those of Apache Kafka's brokers in ZooKeeper mode; where Regent's brokers are more lenient, a broker of
  * Regent's is too. Its logs outlive it.
  */
 final class SimBroker {
@@ -56,7 +58,7 @@ final class SimBroker {
     private static final int NOBODY = -1;
 
     private final SimNode node;
-    private final int minIsr;
+    private final SimWorld world;
     private final SafetyChecks safetyChecks;
     private final BrokerSafetyChecks brokerWitness;
     private final Map<PartitionId, SimDisk.Stored> disk;
@@ -92,8 +94,11 @@ final class SimBroker {
 
         LeaderConfirmation confirmation = LeaderConfirmation.NONE;
 
-        /** A producer waits for the last record, which this broker has appended as the leader that it still is. */
-        boolean hasWaitingProducer;
+        /** How many records this leader has committed in its leader epoch; -1 until all of its ISR have fetched. */
+        int highWatermark = -1;
+
+        /** The epoch of the controller that has decided the state. */
+        int controllerEpoch;
 
         Replica(Uuid topicId, SimLog log) {
             this.topicId = topicId;
@@ -103,7 +108,7 @@ final class SimBroker {
 
     SimBroker(SimNode node, SimWorld world, SimDisk disk) {
         this.node = node;
-        this.minIsr = world.minIsr();
+        this.world = world;
         this.safetyChecks = world.safetyChecks();
         this.brokerWitness = world.brokerSafetyChecks();
         this.disk = disk.stored();
@@ -121,14 +126,27 @@ final class SimBroker {
         return liveBrokers;
     }
 
-    /** Where the replica's log ends; empty until a LeaderAndIsr has named it. */
-    Optional<LogEnd> logEnd(PartitionId partition) {
-        return Optional.ofNullable(replicas.get(partition)).map(replica -> replica.log.end());
+    /** Where the replica's log ends below this offset; empty until a LeaderAndIsr has named it. */
+    Optional<LogEnd> logEnd(PartitionId partition, long limit) {
+        Optional<LogEnd> end = Optional.ofNullable(replicas.get(partition)).map(replica -> replica.log.end(limit));
+        if (!node.denies(Mistake.NO_DESCRIBE) && !node.denies(Mistake.NO_READ)) {
+            return end;
+        }
+        world.recordChecks().queryWasRefused(partition);
+        world.counters().reach(Situation.QUERY_DENIED);
+        return node.denies(Mistake.NO_DESCRIBE)
+                ? Optional.of(LogEnd.DENIED)
+                : end.map(known -> known.offset() == 0 ? known : new LogEnd(LogEnd.EPOCH_NOT_REPORTED, known.offset()));
     }
 
-    /** The static {@code min.insync.replicas}. */
-    int minIsr() {
-        return minIsr;
+    /** What the controller is told of the static {@code min.insync.replicas}. */
+    int describeMinIsr() {
+        if (node.denies(Mistake.NO_DESCRIBE_CONFIGS)) {
+            world.moveChecks().minIsrWasDenied();
+            world.counters().reach(Situation.QUERY_DENIED);
+            return KnownBrokers.UNKNOWN_MIN_ISR;
+        }
+        return world.minIsr();
     }
 
     /** The controller according to the last UpdateMetadata, if that had an address for it. */
@@ -159,7 +177,9 @@ final class SimBroker {
         }
         AbstractControlRequest control = (AbstractControlRequest) request;
         Errors error = Errors.NONE;
-        if (control.brokerEpoch() >= 0 && control.brokerEpoch() < node.brokerEpoch()) {
+        if (node.runsWith(Mistake.DENIES_CLUSTER_ACTION)) {
+            error = Errors.CLUSTER_AUTHORIZATION_FAILED;
+        } else if (control.brokerEpoch() >= 0 && control.brokerEpoch() < node.brokerEpoch()) {
             error = Errors.STALE_BROKER_EPOCH;
         } else if (control.controllerEpoch() < controllerEpoch) {
             error = Errors.STALE_CONTROLLER_EPOCH;
@@ -196,21 +216,26 @@ final class SimBroker {
             }
             hasReceivedLeaderAndIsr = true;
             request.partitionStates().forEach(state -> {
-                Uuid id = request.topicIds().get(state.topicName());
+                // Only worlds whose topics are never deleted have requests without ids.
+                boolean hasIds = request.version() >= BrokerResponse.LeaderAndIsr.LOWEST_VERSION;
+                Uuid id = hasIds ? request.topicIds().get(state.topicName()) : safetyChecks.uuidOf(state.topicName());
                 safetyChecks.obeyed(node.id(), id, state, request.controllerEpoch());
-                LeaderAndIsrTopicError topic = data.topics().find(id);
-                if (topic == null) {
-                    topic = new LeaderAndIsrTopicError().setTopicId(id);
-                    data.topics().add(topic);
-                }
-                topic.partitionErrors()
+                (hasIds ? errorsOf(data, id) : data.partitionErrors())
                         .add(new LeaderAndIsrPartitionError()
+                                .setTopicName(hasIds ? "" : state.topicName())
                                 .setPartitionIndex(state.partitionIndex())
                                 .setErrorCode(become(state, id).code()));
                 confirmLeader(state, request);
             });
         }
         return new LeaderAndIsrResponse(data, request.version());
+    }
+
+    private static List<LeaderAndIsrPartitionError> errorsOf(LeaderAndIsrResponseData data, Uuid topicId) {
+        if (data.topics().find(topicId) == null) {
+            data.topics().add(new LeaderAndIsrTopicError().setTopicId(topicId));
+        }
+        return data.topics().find(topicId).partitionErrors();
     }
 
     private void confirmLeader(LeaderAndIsrPartitionState state, LeaderAndIsrRequest request) {
@@ -259,6 +284,9 @@ final class SimBroker {
             stored.reached(state.leaderEpoch());
             apply(state, replica);
         }
+        if (state.leader() == node.id()) {
+            world.recordChecks().leads(partition, node.id(), replica);
+        }
         return Errors.NONE;
     }
 
@@ -284,7 +312,8 @@ final class SimBroker {
     }
 
     private static void apply(LeaderAndIsrPartitionState state, Replica replica) {
-        replica.hasWaitingProducer &= replica.leader == state.leader();
+        replica.highWatermark = -1;
+        replica.controllerEpoch = state.controllerEpoch();
         replica.leader = state.leader();
         replica.leaderEpoch = state.leaderEpoch();
         replica.partitionEpoch = state.partitionEpoch();

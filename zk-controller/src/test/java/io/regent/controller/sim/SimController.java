@@ -13,7 +13,9 @@ import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,8 +31,8 @@ final class SimController {
     /** The longest time for which the cause of a wrong report lasts. */
     private static final int LONGEST_MISTAKE_MS = 3_000;
 
-    /** Longer than a simulated node stays away, so that no check needs an exception for a wait that ends. */
-    static final long RECOVERY_TIMEOUT_MS = 60_000;
+    /** Longer than most simulated nodes stay away, and shorter than some do. */
+    static final long RECOVERY_TIMEOUT_MS = 20_000;
 
     private final SimWorld world;
     private final SimNode node;
@@ -51,7 +53,7 @@ final class SimController {
         this.session = node.session();
         this.peers = new SimPeers(
                 other -> world.network().reaches(node, other)
-                        && (!world.reportsSilence() || world.nodes().get(other).isRunning()),
+                        && (!world.reportsSilence() || world.nodes().get(other).responds()),
                 world.reportsSilence());
         this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
         this.store = new ZkStore(session, node.id(), registrar::isRegistered, world::nextTopicId);
@@ -63,7 +65,7 @@ final class SimController {
                         100_000_000,
                         node.role().isBroker() ? Optional.empty() : Optional.of(registration)),
                 new Connector("PLAINTEXT"),
-                new SimTransport(world.network(), node, process, world::failed));
+                new SimTransport(world, node));
         this.loop = new ControllerLoop(
                 new NodeSettings(
                         node.id(),
@@ -128,6 +130,10 @@ final class SimController {
         }
     }
 
+    void advertise(List<Endpoint> endpoints) {
+        preferred.advertise(endpoints);
+    }
+
     CompletableFuture<Void> withdraw() {
         return preferred.unregister();
     }
@@ -157,7 +163,7 @@ final class SimController {
     /** Revokes a report when the node responds, under whatever registration. Ends when the node is gone. */
     private void probe(int other) {
         peers.watchedEpoch(other).ifPresent(epoch -> {
-            if (world.nodes().get(other).isRunning() && world.network().reaches(node, other)) {
+            if (world.nodes().get(other).responds() && world.network().reaches(node, other)) {
                 report(new PeerWatch.Revived(other, epoch));
             } else {
                 process.after(PROBE_MS, () -> probe(other));

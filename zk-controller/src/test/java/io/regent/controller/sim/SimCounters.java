@@ -15,7 +15,9 @@ final class SimCounters {
 
     private final SimWorld world;
     private final Multiset<PlanEvent> planEvents = EnumMultiset.create(PlanEvent.class);
+    private final Multiset<Situation> situations = EnumMultiset.create(Situation.class);
     private Counts counts = Counts.NONE;
+    private Optional<SimRole> lastWinner = Optional.empty();
     private long winner;
     private long readBefore;
     private boolean loads;
@@ -74,6 +76,14 @@ final class SimCounters {
         planEvents.add(event);
     }
 
+    Multiset<Situation> situations() {
+        return ImmutableMultiset.copyOf(situations);
+    }
+
+    void reach(Situation situation) {
+        situations.add(situation);
+    }
+
     void countIf(boolean happened, PlanEvent event) {
         if (happened) {
             count(event);
@@ -98,18 +108,26 @@ final class SimCounters {
             if (change.isDeletion()
                     && txn.session() != 0
                     && txn.session() != change.before().owner()) {
-                removed(change, wins ? nodeOf(txn.session()) : Optional.empty());
+                removed(change, wins ? world.nodeOf(txn.session()) : Optional.empty());
             }
         }
         if (wins) {
             winner = txn.session();
+            world.nodeOf(winner).map(SimNode::role).ifPresent(this::won);
             loads = true;
-            readBefore = nodeOf(winner).map(SimCounters::statesRead).orElse(0L);
+            readBefore = world.nodeOf(winner).map(SimCounters::statesRead).orElse(0L);
         }
     }
 
+    private void won(SimRole role) {
+        if (lastWinner.filter(last -> last.isKafka() != role.isKafka()).isPresent()) {
+            reach(role.isKafka() ? Situation.KAFKA_FOLLOWS_REGENTS_TERM : Situation.REGENT_FOLLOWS_KAFKAS_TERM);
+        }
+        lastWinner = Optional.of(role);
+    }
+
     private void removed(SimTree.Change change, Optional<SimNode> winning) {
-        Optional<SimNode> owner = nodeOf(change.before().owner());
+        Optional<SimNode> owner = world.nodeOf(change.before().owner());
         boolean runs = owner.map(SimNode::isRunning).orElse(false);
         boolean isBetter = winning.map(node -> node.role().isPreferred()).orElse(false)
                 && !owner.map(node -> node.role().isPreferred()).orElse(true);
@@ -128,22 +146,12 @@ final class SimCounters {
     void turned(SimNode node) {
         boolean isActive = node.isActiveController()
                 && !node.loop().status().image().brokers().isEmpty();
-        if (loads && isActive && nodeOf(winner).equals(Optional.of(node))) {
+        if (loads && isActive && world.nodeOf(winner).equals(Optional.of(node))) {
             loads = false;
             int states = world.safetyChecks().states().size();
             boolean warm = states > 0 && 2 * (statesRead(node) - readBefore) <= states;
             counts = counts.plus(new Counts(1, warm ? 1 : 0, 0, 0, 0, 0, 0, 0));
         }
-    }
-
-    private Optional<SimNode> nodeOf(long session) {
-        return world.nodes().values().stream()
-                .filter(node -> node.isUp()
-                        && node.session()
-                                .handle()
-                                .filter(handle -> handle.sessionId() == session)
-                                .isPresent())
-                .findFirst();
     }
 
     private static long statesRead(SimNode node) {

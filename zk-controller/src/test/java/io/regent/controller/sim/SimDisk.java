@@ -73,6 +73,12 @@ final class SimDisk {
         stored.values().forEach(each -> each.log.loseUnflushed());
     }
 
+    /** The disk is replaced by an empty one. */
+    void empty() {
+        stored.clear();
+        cleanEpoch = RegistrationMark.UNCLEAN;
+    }
+
     /** Repairs failed log directories, as an operator does while the broker is down. */
     void repair() {
         stored.values().forEach(each -> each.failed = false);

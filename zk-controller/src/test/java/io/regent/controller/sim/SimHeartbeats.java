@@ -31,7 +31,7 @@ final class SimHeartbeats {
             long afterMs = timeoutMs + clock.chance((int) timeoutMs / 3);
             clock.after(afterMs, () -> {
                 boolean hangs = !process.isRunning() && !process.isDead();
-                if (hangs && observer.isRunning() && !world.network().isCut(observer, node)) {
+                if (hangs && observer.isRunning() && world.network().reaches(observer, node.id())) {
                     world.counters().hungWasFound();
                     observer.suspect(node.id());
                 }

@@ -19,13 +19,17 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 
 /** A simulated controller's connection to a simulated broker. It ends when the broker's process does. */
 final class SimLink implements BrokerConnection {
 
     private static final long TIMEOUT_MS = 5_000;
 
-    /** The simulated brokers need topic ids, as Regent's do. */
+    private static final Map<ApiKeys, Short> KAFKA_24 = Map.of(
+            ApiKeys.LEADER_AND_ISR, (short) 4, ApiKeys.UPDATE_METADATA, (short) 6, ApiKeys.STOP_REPLICA, (short) 2);
+
+    /** The oldest versions with topic ids. */
     private static final Map<ApiKeys, Short> KAFKA_30 = Map.of(
             ApiKeys.LEADER_AND_ISR, (short) 5, ApiKeys.UPDATE_METADATA, (short) 7, ApiKeys.STOP_REPLICA, (short) 3);
 
@@ -51,7 +55,7 @@ final class SimLink implements BrokerConnection {
         this.toBroker = new SimPipe(clock);
         this.toController = new SimPipe(clock);
         clock.after(clock.delayMs(), () -> {
-            if (to.isUp() && !network.isCut(from, to)) {
+            if (network.reaches(from, to.id())) {
                 peer = to.process();
                 peer.onDeath(() -> breakOff(false));
                 network.opened(from, to, this);
@@ -68,7 +72,11 @@ final class SimLink implements BrokerConnection {
 
     @Override
     public Optional<Short> version(ApiKeys key, short lowest) {
-        short highest = to.usesOldestVersions() ? KAFKA_30.getOrDefault(key, lowest) : key.latestVersion();
+        short highest = switch (to.rules()) {
+            case KAFKA_2_4 -> KAFKA_24.getOrDefault(key, lowest);
+            case KAFKA_3_0 -> KAFKA_30.getOrDefault(key, lowest);
+            case KAFKA_3_9, REGENT -> to.usesOldestVersions() ? KAFKA_30.getOrDefault(key, lowest) : key.latestVersion();
+        };
         return Optional.of(highest).filter(version -> version >= lowest);
     }
 
@@ -79,6 +87,14 @@ final class SimLink implements BrokerConnection {
             ByteBuffer response =
                     MessageUtil.toByteBuffer(to.broker().handle(request).data(), request.version());
             return () -> BrokerResponse.of(request.apiKey(), request.version(), response);
+        });
+    }
+
+    /** Sends a request without encoding it. */
+    CompletableFuture<AbstractResponse> send(AbstractRequest request) {
+        return call(() -> {
+            AbstractResponse response = to.broker().handle(request);
+            return () -> response;
         });
     }
 
@@ -94,9 +110,8 @@ final class SimLink implements BrokerConnection {
     public CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, LogQuestion> questions) {
         return call(() -> {
             SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
-            for (PartitionId partition : questions.keySet()) {
-                to.broker().logEnd(partition).ifPresent(end -> ends.put(partition, end));
-            }
+            questions.forEach((partition, question) ->
+                    to.broker().logEnd(partition, question.limit()).ifPresent(end -> ends.put(partition, end)));
             return () -> ends;
         });
     }
@@ -104,7 +119,7 @@ final class SimLink implements BrokerConnection {
     @Override
     public CompletableFuture<Integer> minIsr(int brokerId) {
         return call(() -> {
-            int minIsr = to.broker().minIsr();
+            int minIsr = to.broker().describeMinIsr();
             return () -> minIsr;
         });
     }

@@ -16,7 +16,6 @@ final class SimLog {
     private final List<Integer> epochs = new ArrayList<>();
 
     private int flushed;
-    private boolean cut;
 
     List<Integer> records() {
         return records;
@@ -27,16 +26,30 @@ final class SimLog {
         epochs.add(leaderEpoch);
     }
 
-    LogEnd end() {
-        return new LogEnd(epochs.isEmpty() ? -1 : epochs.getLast(), records.size());
+    boolean contains(int record) {
+        return records.lastIndexOf(record) >= 0;
     }
 
-    /** Copies the leader's log and truncates records that the leader does not have. */
+    /** Where the log ends if the records from this offset on are left out. */
+    LogEnd end(long limit) {
+        int offset = (int) Math.min(records.size(), limit);
+        return new LogEnd(offset == 0 ? -1 : epochs.get(offset - 1), offset);
+    }
+
+    /** Copies the leader's log. A record that the leader has in another epoch is truncated too: it was retried there. */
     void follow(SimLog leader) {
-        cut = false;
-        truncateTo(sameAs(leader.records));
+        int same = Math.min(records.size(), leader.records.size());
+        while (same > 0 && !hasSameEntry(leader, same - 1)) {
+            same--;
+        }
+        truncateTo(same);
         epochs.addAll(leader.epochs.subList(records.size(), leader.records.size()));
         records.addAll(leader.records.subList(records.size(), leader.records.size()));
+    }
+
+    private boolean hasSameEntry(SimLog other, int offset) {
+        return records.get(offset).equals(other.records.get(offset))
+                && epochs.get(offset).equals(other.epochs.get(offset));
     }
 
     /** The length of the common prefix of this log and these records. */
@@ -61,12 +74,6 @@ final class SimLog {
 
     /** The machine fails. */
     void loseUnflushed() {
-        cut |= flushed < records.size();
         truncateTo(flushed);
-    }
-
-    /** Whether a machine failure lost records that were not fetched again since. */
-    boolean isCut() {
-        return cut;
     }
 }

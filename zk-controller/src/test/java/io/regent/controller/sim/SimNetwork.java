@@ -96,7 +96,7 @@ final class SimNetwork {
 
     boolean reaches(SimNode from, int to) {
         SimNode node = nodes.get(to);
-        return node != null && node.isUp() && !isCut(from, node);
+        return node != null && node.acceptsConnections() && !isCut(from, node);
     }
 
     void opened(SimNode from, SimNode to, SimLink link) {
@@ -145,7 +145,8 @@ final class SimNetwork {
             Event.Request request,
             CompletableFuture<Optional<ControllerResponse>> end) {
         boolean lost = from.isPresent() && isLost(from.get(), to);
-        if (lost || !to.isUp() || !to.runsController() || (lossy && clock.oneIn(LOST_ONE_IN))) {
+        boolean isServed = from.isPresent() ? to.servesOtherNodes() : to.acceptsConnections();
+        if (lost || !isServed || (lossy && clock.oneIn(LOST_ONE_IN))) {
             return;
         }
         SimProcess process = to.process();
@@ -154,7 +155,7 @@ final class SimNetwork {
             if (to.process() != process) {
                 return;
             }
-            CompletableFuture<ControllerResponse> answer = to.loop().submit(request);
+            CompletableFuture<ControllerResponse> answer = to.submit(request);
             received.add(new ReceivedRequest(process, request, answer));
             var unused = answer.whenComplete((result, failure) -> {
                 if (!answerIsLost) {

@@ -1,13 +1,15 @@
 package io.regent.controller.sim;
 
 import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerLoop;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.Standing;
-import io.regent.controller.zk.client.ZkHandle;
+import io.regent.controller.search.BrokerRules;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.BrokerRegistrar;
-import io.regent.controller.zk.registry.GivenProcess;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -53,6 +55,7 @@ final class SimNode {
     private Optional<KafkaRegistration> kafkaRegistration;
     private Optional<BrokerRegistrar> regentRegistration;
     private Optional<SimController> simController;
+    private Optional<SimKafkaController> kafkaController = Optional.empty();
     private SimBroker broker;
     private Optional<WriteFence> fence = Optional.empty();
 
@@ -66,6 +69,14 @@ final class SimNode {
     private long registeredSession;
     /** Changes with the addresses that the broker advertises. */
     private int addresses;
+
+    /** The mistake in the file with which the process has started. */
+    private Optional<Mistake> mistake = Optional.empty();
+
+    /** Whether this machine is not part of the cluster, and has the configuration of one that is. */
+    private boolean isCopy;
+
+    private int boots;
 
     SimNode(SimWorld world, int id, boolean speaksOldest, SimRole role) {
         this.world = world;
@@ -82,8 +93,74 @@ final class SimNode {
         return role;
     }
 
+    BrokerRules rules() {
+        return role.isKafka() ? world.kafkaRules() : BrokerRules.REGENT;
+    }
+
     boolean usesOldestVersions() {
         return usesOldestVersions;
+    }
+
+    /** Another machine, with an empty disk, on which Regent is configured with this node's id and mostly with its address. */
+    SimNode copy() {
+        SimNode copy = new SimNode(world, id, false, role.isKafka() ? SimRole.ORDINARY : role);
+        copy.addresses = world.clock().oneIn(4) ? -1 : addresses;
+        copy.isCopy = true;
+        return copy;
+    }
+
+    /** Ends the process and its session at once, so that none of its writes is still in flight. */
+    void remove() {
+        if (process != null) {
+            kill();
+            session.close();
+        }
+    }
+
+    boolean runsWith(Mistake other) {
+        return mistake.equals(Optional.of(other));
+    }
+
+    /** Whether connections to the advertised address succeed. Apache Kafka's brokers listen only once they have registered. */
+    boolean acceptsConnections() {
+        return isUp() && !runsWith(Mistake.WRONG_ADDRESS) && (!role.isKafka() || brokerEpoch() >= 0);
+    }
+
+    /** Whether the node responds to heartbeats. */
+    boolean responds() {
+        return isRunning() && acceptsConnections() && brokerEpoch() >= 0;
+    }
+
+    /** Whether controllers, followers and leaders can get their requests to this node and are allowed them. */
+    boolean servesOtherNodes() {
+        return acceptsConnections() && !runsWith(Mistake.DENIES_CLUSTER_ACTION);
+    }
+
+    /** Whether this broker denies the controllers the query for which this right is missing. */
+    boolean denies(Mistake missingRight) {
+        return runsWith(Mistake.DENIES_CLUSTER_ACTION) || world.misconfiguration().is(missingRight);
+    }
+
+    boolean isStopping() {
+        return stopping;
+    }
+
+    boolean hasSession(long sessionId) {
+        return session.handle().filter(handle -> handle.sessionId() == sessionId).isPresent();
+    }
+
+    /** The session that has last created this node's registration. */
+    long registeredSession() {
+        return registeredSession;
+    }
+
+    /** Passes a request to the controller in this process. The future fails if that is not the active one. */
+    CompletableFuture<ControllerResponse> submit(Event.Request request) {
+        return runsController()
+                ? loop().submit(request)
+                : kafkaController
+                        .map(mine -> mine.submit(request))
+                        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("no controller")));
     }
 
     SimProcess process() {
@@ -103,6 +180,7 @@ final class SimNode {
         return simController.orElseThrow().loop();
     }
 
+    /** Whether this node runs Regent's controller. */
     boolean runsController() {
         return simController.isPresent();
     }
@@ -135,6 +213,7 @@ final class SimNode {
         }
         stopping = false;
         standing = Standing.UNKNOWN;
+        mistake = world.misconfiguration().inFileOf(this);
         process = new SimProcess(world.clock());
         session = new SimSession(
                 world.zooKeeper(),
@@ -156,8 +235,10 @@ final class SimNode {
         kafkaRegistration = Optional.of(registrar);
         regentRegistration = Optional.empty();
         simController = Optional.empty();
+        kafkaController = role.candidacy() == Candidacy.NEVER ? Optional.empty() : Optional.of(new SimKafkaController(world, this));
+        kafkaController.ifPresent(SimKafkaController::start);
         session.open();
-        registrar.register(registration());
+        registrar.register(registration(), () -> kafkaController.ifPresent(SimKafkaController::lookSoon));
     }
 
     private void startRegentNode() {
@@ -168,52 +249,68 @@ final class SimNode {
                 session,
                 role.isBroker() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS,
                 writeFence,
-                GivenProcess.on("machine " + id));
+                new SimEvidence(world, this, (isCopy ? "copy " : "machine ") + id + ", boot " + boots));
         brokerEpoch = registrar::epoch;
         kafkaRegistration = Optional.empty();
         regentRegistration = Optional.of(registrar);
         SimController mine = new SimController(world, this, registrar, registration());
         simController = Optional.of(mine);
         session.open();
-        var unused = registrar.register(registration().withMark(disk.open()));
-        mine.start(registration());
+        SimProcess current = process;
+        var unused = registrar
+                .register(registration().withMark(disk.open()))
+                .whenComplete((epoch, failure) -> current.after(0, failure == null ? () -> mine.start(registration()) : this::exit));
+    }
+
+    private void exit() {
+        world.trace().add((isCopy ? "the copy of node " : "node ") + id + " exits, since its id is taken");
+        if (isCopy) {
+            world.counters().reach(Situation.COPY_EXITED);
+        }
+        remove();
     }
 
     private BrokerRegistration registration() {
+        String host = runsWith(Mistake.WRONG_ADDRESS) ? "wrong" : "sim" + addresses;
         return new BrokerRegistration(
                 id,
                 -1,
-                List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "sim" + addresses, SimNetwork.FIRST_PORT + id)),
+                List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", host, SimNetwork.FIRST_PORT + id)),
                 Optional.empty(),
                 -1,
                 Map.of(),
                 0,
-                5);
+                rules().writesIsrItself() ? 4 : BrokerZnode.CURRENT_VERSION);
     }
 
-    /** An operator changes the advertised listeners of a running broker, which only Apache Kafka's supports. */
+    /** An operator changes the advertised listeners of a running broker. */
     void changeAddresses() {
-        kafkaRegistration.ifPresent(registrar -> {
+        if (role.isBroker()) {
             addresses++;
-            registrar.change(registration());
-        });
+            kafkaRegistration.ifPresent(registrar -> registrar.change(registration()));
+            regentRegistration.ifPresent(registrar -> registrar.advertise(registration().endpoints()));
+            simController.ifPresent(mine -> mine.advertise(registration().endpoints()));
+        }
     }
 
     /** A log directory fails under some of the replicas; the broker notifies the controller as soon as it can. */
     void failLogDirectory(int remainder) {
         broker.failLogDirectory(remainder);
         world.recordChecks().copiesWereLost();
-        report(process);
+        notifyController(LogDirEventZnode.SEQUENCE_PATH, LogDirEventZnode.encode(id));
     }
 
-    private void report(SimProcess current) {
-        Runnable again = () -> current.after(RETRY_MS, () -> report(current));
-        session.handle().ifPresentOrElse(handle -> report(handle, again), again);
-    }
-
-    private void report(ZkHandle handle, Runnable again) {
-        var unused = handle.create(
-                        LogDirEventZnode.SEQUENCE_PATH, LogDirEventZnode.encode(id), CreateMode.PERSISTENT_SEQUENTIAL)
+    /** Creates a sequential znode. The process retries until that succeeds. */
+    void notifyController(String path, byte[] data) {
+        SimProcess current = process;
+        Runnable again = () -> current.after(RETRY_MS, () -> notifyController(path, data));
+        if (session.handle().isEmpty()) {
+            again.run();
+            return;
+        }
+        var unused = session.handle()
+                .get()
+                .create(path, data, CreateMode.PERSISTENT_SEQUENTIAL)
                 .whenComplete((made, failure) -> {
                     if (failure != null) {
                         again.run();
@@ -241,14 +338,17 @@ final class SimNode {
         return broker.wasForged() && ignoresControllers();
     }
 
+    String registrationPath() {
+        return (role.isBroker() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS) + "/" + id;
+    }
+
     /** Whether the broker is registered with its present session. */
     boolean isRegistered() {
-        String parent = role.isBroker() ? BrokerZnode.PARENT : RegentNodeZnodes.CONTROLLERS;
         Optional<Long> mine = session.handle().map(handle -> handle.sessionId());
         return mine.isPresent()
                 && world.zooKeeper()
                         .agreed()
-                        .get(parent + "/" + id)
+                        .get(registrationPath())
                         .map(SimTree.Node::owner)
                         .equals(mine);
     }
@@ -303,13 +403,30 @@ final class SimNode {
     void losePower() {
         kill();
         disk.loseUnflushed();
-        world.recordChecks().copiesWereLost();
+        mayReboot();
+        world.recordChecks().logsWereDamaged(this);
+    }
+
+    /** The machine is replaced, and all its logs are lost. */
+    void loseDisk() {
+        kill();
+        disk.empty();
+        mayReboot();
+        world.recordChecks().logsWereDamaged(this);
+    }
+
+    /** Logs can also be damaged under a kernel that keeps running, and which then shows that the last process is dead. */
+    private void mayReboot() {
+        boots += world.clock().chance(2);
     }
 
     /** Kills the process. */
     void kill() {
         if (isUp()) {
             process.kill();
+            if (!isCopy) {
+                world.misconfiguration().idIsFree(id);
+            }
             simController.ifPresent(SimController::release);
         }
     }
@@ -317,6 +434,7 @@ final class SimNode {
     /** Shuts the process down: controlled shutdown first, then it deregisters, and closes its session last. */
     void stop() {
         stopping = true;
+        world.misconfiguration().idIsFree(id);
         SimProcess current = process;
         OptionalInt controller = controller();
         if (controller.isPresent() && role.isBroker()) {

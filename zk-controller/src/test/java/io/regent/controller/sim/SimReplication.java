@@ -5,11 +5,17 @@ import io.regent.controller.event.ControllerRequests.PartitionChange;
 import io.regent.controller.event.ControllerRequests.TopicRef;
 import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.ErrorCode;
+import io.regent.controller.search.BrokerRules;
+import io.regent.controller.zk.client.ZkHandle;
+import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.IsrChangeZnode;
+import io.regent.metadata.znode.PartitionStateZnode;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +23,7 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /**
- * A simulated broker as a leader: it appends records, checks which replicas follow, acknowledges, and sends AlterPartition.
+ * A simulated broker as a leader: it appends records, checks which replicas follow, commits, and changes the ISR.
  */
 final class SimReplication {
 
@@ -26,6 +32,9 @@ final class SimReplication {
 
     /** After how many checks, on average, the operating system flushes a log. */
     private static final int FLUSHED_ONE_IN = 8;
+
+    /** A leader that writes its ISRs itself collects the changes for a while before it notifies the controller. */
+    private static final int LATEST_NOTIFICATION_MS = 7_500;
 
     private final SimWorld world;
     private final SimNode node;
@@ -58,14 +67,11 @@ final class SimReplication {
     private void lead(PartitionId partition, SimBroker.Replica replica) {
         Replicas inSync =
                 replica.replicas.filter(other -> other == node.id() || world.fetch(node, other, partition, replica));
-        boolean hasMinIsr = replica.isr.size() >= Math.min(broker.minIsr(), replica.replicas.size());
-        if (replica.hasWaitingProducer && hasMinIsr && inSync.containsAll(replica.isr.union(replica.requestedIsr))) {
-            world.recordChecks().acknowledged(partition, node.id(), replica);
-            replica.hasWaitingProducer = false;
+        if (inSync.containsAll(replica.isr.union(replica.requestedIsr))) {
+            commit(partition, replica);
         }
         if (node.acceptsWrites(replica)) {
-            replica.log.append(world.nextRecord(), replica.leaderEpoch);
-            replica.hasWaitingProducer = true;
+            world.producers().writeTo(partition, replica);
             world.acknowledgedByLeaderOnly(node, partition, replica);
         }
         boolean recovers = replica.recovery == LeaderRecovery.RECOVERING;
@@ -75,8 +81,61 @@ final class SimReplication {
             replica.requestedEpochs = node.role().isKafka() ? Map.of() : brokerEpochs(replica.requestedIsr);
         }
         if (!replica.requestedIsr.isEmpty() && !replica.inFlight && !replica.refused) {
-            alter(partition, replica);
+            if (node.rules().writesIsrItself()) {
+                node.session().handle().ifPresent(handle -> writeIsr(handle, partition, replica));
+            } else {
+                alter(partition, replica);
+            }
         }
+    }
+
+    /** All of the ISR have the leader's log. A consumer reads each record as soon as the high watermark has passed it. */
+    private void commit(PartitionId partition, SimBroker.Replica replica) {
+        boolean hasMinIsr = replica.isr.size() >= Math.min(world.minIsr(), replica.replicas.size());
+        boolean rises = hasMinIsr || !node.rules().holdsHighWatermarkBelowMinIsr();
+        if (rises && replica.highWatermark < replica.log.records().size()) {
+            replica.highWatermark = replica.log.records().size();
+            world.recordChecks().committed(partition, node.id(), replica);
+            if (!hasMinIsr) {
+                world.counters().reach(Situation.READ_BELOW_MIN_ISR);
+            }
+        }
+        if (hasMinIsr) {
+            world.producers().acknowledged(partition, replica);
+        }
+    }
+
+    /** After a conflict the leader reads the znode, since an earlier attempt may have succeeded without a reply. */
+    private void writeIsr(ZkHandle handle, PartitionId partition, SimBroker.Replica replica) {
+        String path = PartitionStateZnode.path(partition);
+        int leaderEpoch = replica.leaderEpoch;
+        byte[] data = PartitionStateZnode.encode(new PartitionState(
+                node.id(), leaderEpoch, replica.requestedIsr, LeaderRecovery.RECOVERED, replica.controllerEpoch, 0));
+        replica.inFlight = true;
+        world.safetyChecks().writesIsrItself(handle.sessionId());
+        var unused = handle.set(path, data, replica.partitionEpoch)
+                .thenApply(Optional::of)
+                .exceptionallyCompose(failure -> handle.sync(path)
+                        .thenCompose(synced -> handle.read(path))
+                        .thenApply(found -> found.filter(znode -> Arrays.equals(znode.data(), data)).map(Znode::version)))
+                .whenComplete((version, failure) -> {
+                    if (replica.leaderEpoch == leaderEpoch) {
+                        replica.inFlight = false;
+                        if (failure == null) {
+                            version.ifPresent(written -> isrWritten(partition, replica, written));
+                        }
+                    }
+                });
+    }
+
+    private void isrWritten(PartitionId partition, SimBroker.Replica replica, int version) {
+        world.counters().reach(Situation.ISR_WRITTEN_BY_LEADER);
+        replica.isr = replica.requestedIsr;
+        replica.partitionEpoch = version;
+        replica.requestedIsr = Replicas.NONE;
+        process.after(
+                world.clock().chance(LATEST_NOTIFICATION_MS),
+                () -> node.notifyController(IsrChangeZnode.SEQUENCE_PATH, IsrChangeZnode.encode(List.of(partition))));
     }
 
     private Map<Integer, Long> brokerEpochs(Replicas members) {
@@ -94,7 +153,7 @@ final class SimReplication {
                 new TopicId(replica.topicId.getMostSignificantBits(), replica.topicId.getLeastSignificantBits());
         world.safetyChecks().isrRequested(topic, partition.partition(), replica.leaderEpoch, replica.requestedIsr);
         PartitionChange change = new PartitionChange(
-                TopicRef.of(topic),
+                usesVersion0() ? TopicRef.of(partition.topic()) : TopicRef.of(topic),
                 partition.partition(),
                 replica.leaderEpoch,
                 replica.partitionEpoch,
@@ -106,11 +165,15 @@ final class SimReplication {
         world.requestFromBroker(
                 node,
                 controller.getAsInt(),
-                new ControllerRequests.AlterPartition(node.id(), node.brokerEpoch(), List.of(change)),
+                new ControllerRequests.AlterPartition(node.id(), node.brokerEpoch(), List.of(change), usesVersion0()),
                 answer -> process.run(() -> {
                     world.trace().add("broker " + node.id() + " requested " + change + ": " + answer);
                     altered(partition, replica, leaderEpoch, answer);
                 }));
+    }
+
+    private boolean usesVersion0() {
+        return node.rules() == BrokerRules.KAFKA_3_0;
     }
 
     /** As in Kafka, a request without a response is repeated unchanged, since it may have taken effect. */
@@ -122,7 +185,7 @@ final class SimReplication {
         replica.inFlight = false;
         Optional<ControllerResponse.AlteredPartition> altered = answer.map(
                         ControllerResponse.PartitionsAltered.class::cast)
-                .filter(whole -> whole.outcome().isOk())
+                .filter(whole -> whole.outcome().isOk() && !whole.partitions().isEmpty())
                 .map(whole -> whole.partitions().get(0));
         if (altered.isEmpty()) {
             return;

@@ -6,7 +6,7 @@ import io.regent.controller.loop.Candidacy;
  * Which software a simulated node runs, and whether it runs for controller.
  *
  * @param kind what it runs
- * @param candidacy whether it is preferred as the controller; a simulated broker of Apache Kafka is never a candidate
+ * @param candidacy whether it runs for controller, and is preferred
  */
 record SimRole(Kind kind, Candidacy candidacy) {
 
@@ -20,8 +20,6 @@ record SimRole(Kind kind, Candidacy candidacy) {
 
     /** A broker that may become the controller without being preferred. */
     static final SimRole ORDINARY = new SimRole(Kind.REGENT_BROKER, Candidacy.ORDINARY);
-
-    static final SimRole KAFKA = new SimRole(Kind.KAFKA_BROKER, Candidacy.ORDINARY);
 
     boolean isBroker() {
         return kind != Kind.CONTROLLER;

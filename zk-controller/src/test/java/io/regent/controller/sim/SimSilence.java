@@ -71,13 +71,13 @@ final class SimSilence {
     private Answers next(int id, Answers before, long nowMs, boolean wasPaused) {
         SimNode other = world.nodes().get(id);
         boolean isCut = world.network().isCut(node, other);
-        if (other.isRunning() && !isCut) {
+        if (other.responds() && !isCut) {
             return new Answers(nowMs, false, false);
         }
         if (wasPaused) {
             return new Answers(nowMs, before.isSilent(), before.hangs());
         }
         boolean isSilent = before.isSilent() || nowMs - before.lastMs() >= world.silenceTimeoutMs();
-        return new Answers(before.lastMs(), isSilent, before.hangs() || (isSilent && other.isUp() && !isCut));
+        return new Answers(before.lastMs(), isSilent, before.hangs() || (isSilent && other.acceptsConnections() && !isCut));
     }
 }

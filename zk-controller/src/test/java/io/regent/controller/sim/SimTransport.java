@@ -1,28 +1,32 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.fitness.BrokerSurvey;
 import io.regent.controller.transport.BrokerConnection;
 import io.regent.controller.transport.BrokerTransport;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** A simulated controller's connections to brokers. */
 final class SimTransport implements BrokerTransport {
 
+    private final SimWorld world;
     private final SimNetwork network;
     private final SimNode from;
     private final SimProcess process;
-    private final Consumer<RuntimeException> onFailure;
 
-    SimTransport(SimNetwork network, SimNode from, SimProcess process, Consumer<RuntimeException> onFailure) {
-        this.network = network;
+    SimTransport(SimWorld world, SimNode from) {
+        this.world = world;
+        this.network = world.network();
         this.from = from;
-        this.process = process;
-        this.onFailure = onFailure;
+        this.process = from.process();
     }
 
     @Override
     public EventLoop nextLoop() {
-        SimThread thread = new SimThread(process, onFailure);
+        SimThread thread = new SimThread(process, world::failed);
         return new EventLoop() {
             @Override
             public void execute(Runnable task) {
@@ -41,6 +45,35 @@ final class SimTransport implements BrokerTransport {
                 process.onDeath(() -> link.breakOff(true));
                 return link;
             }
+        };
+    }
+
+    @Override
+    public CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
+        CompletableFuture<BrokerSurvey> result = new CompletableFuture<>();
+        process.after(world.clock().delayMs(), () -> {
+            SimNode to = world.nodes().get(broker.id());
+            if (to == null) {
+                result.complete(BrokerSurvey.failed(broker, BrokerSurvey.Cause.NO_LISTENER, "simulated"));
+            } else if (network.reaches(from, to.id()) && to.responds()) {
+                result.complete(new BrokerSurvey(
+                        broker,
+                        Optional.empty(),
+                        Map.of(),
+                        to.servesOtherNodes() ? BrokerSurvey.Permission.ALLOWED : BrokerSurvey.Permission.DENIED,
+                        to.denies(Mistake.NO_DESCRIBE_CONFIGS) ? Map.of() : Map.of(BrokerSurvey.PROTOCOL_VERSION, protocol())));
+            } else {
+                result.complete(BrokerSurvey.failed(broker, BrokerSurvey.Cause.UNREACHABLE, "simulated"));
+            }
+        });
+        return result;
+    }
+
+    private String protocol() {
+        return switch (world.kafkaRules()) {
+            case KAFKA_2_4 -> "2.4";
+            case KAFKA_3_0 -> "3.0";
+            case KAFKA_3_9, REGENT -> "3.9";
         };
     }
 

@@ -1,14 +1,17 @@
 package io.regent.controller.sim;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
 import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.Event;
 import io.regent.controller.loop.Candidacy;
+import io.regent.controller.search.BrokerRules;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicId;
-import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.TopicZnode;
@@ -57,9 +60,27 @@ final class SimWorld implements AutoCloseable {
     private final long silenceTimeoutMs;
     private final SortedMap<Integer, SimNode> nodes = new TreeMap<>();
 
-    private int records;
+    private final SimProducers producers;
+    private final Misconfiguration misconfiguration = new Misconfiguration(this);
+    private final BrokerRules kafkaRules;
+    private final boolean hasKafkaController;
+
     private long topicIds;
     private String violation = "";
+
+    /** Whose brokers a world has. */
+    private enum Mixture {
+        ONLY_REGENT(),
+        /** Regent's brokers need Kafka 3.0 or newer beside them. */
+        BOTH(BrokerRules.KAFKA_3_9, BrokerRules.KAFKA_3_0),
+        ONLY_KAFKA(BrokerRules.KAFKA_3_9, BrokerRules.KAFKA_3_0, BrokerRules.KAFKA_2_4);
+
+        private final ImmutableList<BrokerRules> releases;
+
+        Mixture(BrokerRules... releases) {
+            this.releases = ImmutableList.copyOf(releases);
+        }
+    }
 
     /** A safety check was violated. */
     static final class Violation extends AssertionError {
@@ -76,6 +97,11 @@ final class SimWorld implements AutoCloseable {
         this.silenceTimeoutMs = clock.oneIn(4) ? 0 : SHORTEST_SILENCE_MS + clock.chance(LONGEST_SILENCE_MS);
         this.safetyChecks = new SafetyChecks(this::violate);
         this.minIsr = clock.oneIn(3) ? 1 : 2;
+        Mixture mixture = Mixture.values()[clock.chance(Mixture.values().length)];
+        boolean isKafkaVaried = mixture != Mixture.ONLY_REGENT && clock.oneIn(2);
+        this.kafkaRules = isKafkaVaried ? mixture.releases.get(clock.chance(mixture.releases.size())) : BrokerRules.KAFKA_3_9;
+        this.hasKafkaController = isKafkaVaried && (kafkaRules == BrokerRules.KAFKA_3_9 || !clock.oneIn(3));
+        this.producers = new SimProducers(clock, counters);
         this.brokerSafetyChecks = new BrokerSafetyChecks(safetyChecks, clock, this::violate);
         this.zooKeeper = new SimZooKeeper(clock);
         this.recordChecks = new RecordChecks(this);
@@ -84,30 +110,32 @@ final class SimWorld implements AutoCloseable {
         zooKeeper.observe(this::traceTxn);
         zooKeeper.observe(safetyChecks::agreed);
         zooKeeper.observe(this::noteRegistrations);
+        zooKeeper.observeEnds(this::sessionEnded);
         zooKeeper.observe(recordChecks::agreed);
         zooKeeper.observe(counters::agreed);
         zooKeeper.observe(throttleChecks::agreed);
         zooKeeper.observe(moveChecks::agreed);
         zooKeeper.observe(storedPlan::agreed);
         makeRoots();
-        addNodes(3 + clock.chance(3));
+        addNodes(3 + clock.chance(3), mixture);
         this.heartbeats = new SimHeartbeats(this);
     }
 
-    /** In a third of the worlds all brokers are Regent's, in a third they are Apache Kafka's, and in a third there are both. */
-    private void addNodes(int brokers) {
+    private void addNodes(int brokers, Mixture mixture) {
         boolean somePreferred = clock.oneIn(4);
-        int mixture = clock.chance(3);
+        SimRole kafka = new SimRole(SimRole.Kind.KAFKA_BROKER, hasKafkaController ? Candidacy.ORDINARY : Candidacy.NEVER);
         for (int id = 1; id <= brokers; id++) {
-            boolean isOfKafka = mixture == 2 || (mixture == 1 && clock.oneIn(2));
-            add(id, isOfKafka ? SimRole.KAFKA : new SimRole(SimRole.Kind.REGENT_BROKER, candidacy(somePreferred)));
+            boolean isOfKafka = mixture == Mixture.ONLY_KAFKA || (mixture == Mixture.BOTH && clock.oneIn(2));
+            add(id, isOfKafka ? kafka : new SimRole(SimRole.Kind.REGENT_BROKER, candidacy(somePreferred)));
         }
         long candidates =
                 nodes.values().stream().filter(SimNode::runsController).count();
         long controllers = Math.max(MIN_CONTROLLER_NODES - candidates, clock.oneIn(4) ? 1 : 0);
         for (int i = 1; i <= controllers; i++) {
-            add(brokers + i, new SimRole(SimRole.Kind.CONTROLLER, candidacy(true)));
+            add(brokers + i, new SimRole(SimRole.Kind.CONTROLLER, candidacy(!hasKafkaController || somePreferred)));
         }
+        trace.add("the nodes are " + Maps.transformValues(nodes, SimNode::role) + ", with the rules of " + kafkaRules
+                + ", min.insync.replicas=" + minIsr + " and unclean.leader.election.enable=" + uncleanAllowed);
     }
 
     private Candidacy candidacy(boolean somePreferred) {
@@ -218,8 +246,30 @@ final class SimWorld implements AutoCloseable {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    int nextRecord() {
-        return records++;
+    SimProducers producers() {
+        return producers;
+    }
+
+    Misconfiguration misconfiguration() {
+        return misconfiguration;
+    }
+
+    /** The rules of all brokers of Apache Kafka in this world. The other nodes keep to the same protocol. */
+    BrokerRules kafkaRules() {
+        return kafkaRules;
+    }
+
+    /** Whether the brokers of Apache Kafka run for {@code /controller}. */
+    boolean hasKafkaController() {
+        return hasKafkaController;
+    }
+
+    /**
+     * Whether topics stay as a tool has created them. The simulated controller of Kafka neither moves nor deletes replicas, and old
+     * brokers do not tell two topics of one name apart.
+     */
+    boolean hasFixedTopics() {
+        return hasKafkaController || kafkaRules != BrokerRules.KAFKA_3_9;
     }
 
     /** An id that a controller gives to a topic without one. */
@@ -242,8 +292,22 @@ final class SimWorld implements AutoCloseable {
         txn.changes().stream()
                 .filter(SimTree.Change::isCreation)
                 .forEach(change -> nodes.values().stream()
-                        .filter(node -> change.path().equals(BrokerZnode.path(node.id())))
-                        .forEach(node -> node.registeredBy(txn.session())));
+                        .filter(node -> change.path().equals(node.registrationPath()))
+                        .forEach(node -> registered(node, txn.session())));
+    }
+
+    private void registered(SimNode node, long session) {
+        long own = node.registeredSession();
+        if (session != own && node.isUp() && node.hasSession(own) && zooKeeper.isAlive(own)) {
+            violate("another process takes the id of node " + node.id() + ", whose process and session last");
+        }
+        node.registeredBy(session);
+    }
+
+    private void sessionEnded(long session) {
+        nodes.values().stream()
+                .filter(node -> node.registeredSession() == session)
+                .forEach(node -> misconfiguration.idIsFree(node.id()));
     }
 
     private void traceTxn(SimZooKeeper.Txn txn) {
@@ -282,7 +346,7 @@ final class SimWorld implements AutoCloseable {
     /** Copies the leader's log to a replica that follows it. False if the replica does not follow it, or cannot reach it. */
     boolean fetch(SimNode leader, int follower, PartitionId partition, SimBroker.Replica led) {
         SimNode node = nodes.get(follower);
-        if (node == null || !node.isRunning() || network.isCut(leader, node)) {
+        if (node == null || !node.isRunning() || network.isCut(leader, node) || !leader.servesOtherNodes()) {
             return false;
         }
         SimBroker.Replica following = node.broker().replicas().get(partition);
@@ -305,12 +369,13 @@ final class SimWorld implements AutoCloseable {
                         .filter(active -> canNotify(active, leader))
                         .isPresent();
         brokerSafetyChecks.acknowledgedAlone(leader.id(), partition, isOld);
-        brokerSafetyChecks.acceptedWrite(leader.id(), leader.knowsOfSuspicion(led));
+        brokerSafetyChecks.acceptedWrite(leader.id(), partition, leader.knowsOfSuspicion(led));
     }
 
     private boolean canNotify(SimNode active, SimNode broker) {
         return broker.isRegistered()
                 && !broker.ignoresControllers()
+                && broker.servesOtherNodes()
                 && !network.isCut(active, broker)
                 && isKnown(active.loop().status().image(), broker);
     }
@@ -367,7 +432,7 @@ final class SimWorld implements AutoCloseable {
                 altered.partitions().stream()
                         .filter(each -> each.outcome().isOk())
                         .forEach(each ->
-                                safetyChecks.stateIsAnswered(each.topic().id(), each.partition(), each.state()));
+                                safetyChecks.stateIsAnswered(each.topic(), each.partition(), each.state()));
             default -> {}
         }
     }
@@ -378,7 +443,31 @@ final class SimWorld implements AutoCloseable {
                 || zooKeeper.agreed().get(TopicZnode.path(topic)).isEmpty();
     }
 
-    /** The active controller, if it is running. */
+    /** The node whose present session holds {@code /controller}, be it Regent's or Apache Kafka's. */
+    Optional<SimNode> controllerNode() {
+        return zooKeeper.agreed().get(ControllerZnode.PATH).flatMap(znode -> nodeOf(znode.owner()));
+    }
+
+    /** The node that is up and has this session. */
+    Optional<SimNode> nodeOf(long session) {
+        return nodes.values().stream()
+                .filter(node -> node.isUp() && node.hasSession(session))
+                .findFirst();
+    }
+
+    /** Half of the deaths are noticed by closed connections. */
+    void noticeDeath(SimNode node) {
+        if (clock.oneIn(2)) {
+            nodes.values()
+                    .forEach(other -> clock.after(20 + clock.chance(100), () -> {
+                        if (!node.isUp()) {
+                            other.suspect(node.id());
+                        }
+                    }));
+        }
+    }
+
+    /** The active controller, if it is Regent's and is running. */
     Optional<SimNode> activeController() {
         return nodes.values().stream()
                 .filter(node -> node.isRunning() && node.isActiveController())
@@ -392,6 +481,8 @@ final class SimWorld implements AutoCloseable {
      */
     void heal() {
         trace.add("no more failures from here on");
+        misconfiguration.correct();
+        producers.idleFor(0);
         network.setLossy(false);
         zooKeeper.recover();
         zooKeeper.servers().forEach(server -> server.lagBy(0));
@@ -403,7 +494,8 @@ final class SimWorld implements AutoCloseable {
         check(FinalRecovery.awaitEndOfPlan(this, unblock));
     }
 
-    private void check(String unfinished) {
+    /** Ends the simulation, unless the text is empty. */
+    void check(String unfinished) {
         if (!unfinished.isEmpty()) {
             violate(unfinished);
             throw new Violation(this);
@@ -412,6 +504,7 @@ final class SimWorld implements AutoCloseable {
 
     @Override
     public void close() {
+        misconfiguration.correct();
         nodes.values().forEach(SimNode::kill);
         SimTrace.end();
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
@@ -34,6 +35,7 @@ public final class SimZooKeeper {
     private final List<SimServer> servers = new ArrayList<>();
     private final SortedMap<Long, Session> sessions = new TreeMap<>();
     private final List<Consumer<Txn>> observers = new ArrayList<>();
+    private final List<LongConsumer> endObservers = new ArrayList<>();
     private long zxid;
     private long lastSession = 0x1000;
     private boolean leading = true;
@@ -88,6 +90,11 @@ public final class SimZooKeeper {
     /** Adds an observer of committed transactions. */
     void observe(Consumer<Txn> observer) {
         observers.add(observer);
+    }
+
+    /** Adds an observer that receives the id of each session that ends. */
+    void observeEnds(LongConsumer observer) {
+        endObservers.add(observer);
     }
 
     boolean isLeading() {
@@ -178,6 +185,7 @@ public final class SimZooKeeper {
             changes.addAll(leader.multi(List.of(Op.delete(path, -1)), id, at).changes());
         }
         agree(new Txn(at, id, changes, null));
+        endObservers.forEach(observer -> observer.accept(id));
         clock.after(clock.delayMs(), () -> servers.forEach(server -> server.disconnect(id)));
     }
 

@@ -20,6 +20,7 @@ final class Simulation {
      * @param virtualMs how much virtual time passed
      * @param counts how many failures and takeovers there were
      * @param planEvents what happened to plans and marks
+     * @param situations which other situations were reached
      * @param trace the last trace lines, if a trace was requested
      * @param digest a hash of the whole trace, if a trace was requested
      */
@@ -30,6 +31,7 @@ final class Simulation {
             long virtualMs,
             SimCounters.Counts counts,
             Multiset<PlanEvent> planEvents,
+            Multiset<Situation> situations,
             List<String> trace,
             int digest) {
         boolean isWell() {
@@ -52,6 +54,8 @@ final class Simulation {
                 mischief.repair();
                 world.heal();
                 world.finishPlan(mischief::unblockPlan);
+                new LastingMistake(world, mischief.mistake()).run();
+                world.heal();
             } catch (SimWorld.Violation e) {
                 violation = e.getMessage();
             }
@@ -62,6 +66,7 @@ final class Simulation {
                     world.clock().nowMs(),
                     world.counters().counts(),
                     world.counters().planEvents(),
+                    world.counters().situations(),
                     world.trace().lines(),
                     world.trace().digest());
         }

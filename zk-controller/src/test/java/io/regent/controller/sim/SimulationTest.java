@@ -61,6 +61,9 @@ class SimulationTest {
         Multiset<PlanEvent> planEvents = EnumMultiset.create(PlanEvent.class);
         results.forEach(result -> planEvents.addAll(result.planEvents()));
         LOG.warn("Plans and marks: {}", planEvents);
+        Multiset<Situation> situations = EnumMultiset.create(Situation.class);
+        results.forEach(result -> situations.addAll(result.situations()));
+        LOG.warn("Other situations: {}", situations);
         List<Simulation.Result> failed =
                 results.stream().filter(result -> !result.isWell()).toList();
         if (!failed.isEmpty()) {
@@ -74,6 +77,7 @@ class SimulationTest {
             assertThat(counts.silent()).as(counts.toString()).isPositive();
             assertThat(counts.kept()).as(counts.toString()).isPositive();
             assertThat(planEvents.elementSet()).containsExactly(PlanEvent.values());
+            assertThat(situations.elementSet()).containsExactly(Situation.values());
         }
     }
 

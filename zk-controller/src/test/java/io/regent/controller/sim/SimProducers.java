@@ -1,0 +1,46 @@
+package io.regent.controller.sim;
+
+import io.regent.metadata.PartitionId;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The producers of all partitions. Each partition has an idempotent one with acks=all, which repeats its record at every leader
+ * until it is acknowledged, and one with acks=1, which writes meanwhile.
+ */
+final class SimProducers {
+
+    private final SimClock clock;
+    private final SimCounters counters;
+    private final Map<PartitionId, Integer> unacknowledged = new HashMap<>();
+
+    private int records;
+    private long idleUntilMs;
+
+    SimProducers(SimClock clock, SimCounters counters) {
+        this.counters = counters;
+        this.clock = clock;
+    }
+
+    /** The producers have no new records for this time, and only retry. So logs keep the ends that a failure has left. */
+    void idleFor(long ms) {
+        idleUntilMs = clock.nowMs() + ms;
+    }
+
+    /** Writes to a leader that accepts writes. It appends a repeated record only if its log lacks it. */
+    void writeTo(PartitionId partition, SimBroker.Replica led) {
+        Integer repeated = unacknowledged.get(partition);
+        if (repeated != null && !led.log.contains(repeated)) {
+            counters.reach(Situation.RECORD_RETRIED);
+            led.log.append(repeated, led.leaderEpoch);
+        } else if (clock.nowMs() >= idleUntilMs) {
+            unacknowledged.putIfAbsent(partition, records);
+            led.log.append(records++, led.leaderEpoch);
+        }
+    }
+
+    /** The leader acknowledges all records of its log with acks=all, a repeated one as a duplicate. */
+    void acknowledged(PartitionId partition, SimBroker.Replica led) {
+        unacknowledged.computeIfPresent(partition, (same, record) -> led.log.contains(record) ? null : record);
+    }
+}

@@ -234,7 +234,8 @@ final class Candidate {
                 || !takeover.shouldTakeOverFrom(owner)) {
             return;
         }
-        boolean unfit = fitness.hasErrors();
+        // Leaders could not send their requests to a controller that advertises a wrong address.
+        boolean unfit = fitness.hasErrors() || fitness.missesOwnBroker();
         if (!reachability.reachesHalf() || !fitness.isKnown()) {
             checkReachabilityAgain();
             return;

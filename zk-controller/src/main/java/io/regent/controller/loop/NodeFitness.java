@@ -107,6 +107,14 @@ final class NodeFitness {
         return findings().stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR);
     }
 
+    /** Whether the last survey of this node's own broker found nobody at its advertised address. */
+    boolean missesOwnBroker() {
+        return peers.registered().stream()
+                .filter(broker -> broker.id() == settings.nodeId())
+                .flatMap(broker -> surveys.last(broker).stream())
+                .anyMatch(survey -> survey.failedBy(BrokerSurvey.Cause.UNREACHABLE));
+    }
+
     /** Whether all is known that can be known. The survey of a broker that does not respond to heartbeats is not awaited. */
     boolean isKnown() {
         boolean listenersMatter = peers.registered().stream()

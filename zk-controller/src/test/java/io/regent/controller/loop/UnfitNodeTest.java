@@ -361,6 +361,21 @@ class UnfitNodeTest extends LoopFixture {
     }
 
     @Test
+    void aPreferredBrokerTakesOverOnlyOnceItIsReachedAtItsAdvertisedAddress() {
+        found.put(NODE, UnfitNodeTest::unreachable);
+        startNode(Candidacy.PREFERRED, false);
+        deliver(new StoreEvent.PreferredControllersObserved(Set.of(NODE)));
+        registered(broker(1), broker(2), broker(NODE));
+        deliver(new StoreEvent.ElectionLost(OptionalInt.of(1)));
+        pass(60_000);
+        assertThat(store.takenOverFrom).isEmpty();
+
+        found.clear();
+        pass(BrokerSurveys.MAX_BACKOFF_MS);
+        assertThat(store.takenOverFrom).containsExactly(1);
+    }
+
+    @Test
     void itsOwnBrokerThatDoesNotAcceptConnectionsYetIsNoFinding() {
         found.put(NODE, UnfitNodeTest::unreachable);
         joinAsOneOf(2);

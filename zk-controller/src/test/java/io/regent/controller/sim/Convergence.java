@@ -2,8 +2,10 @@ package io.regent.controller.sim;
 
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
@@ -168,13 +170,25 @@ final class Convergence {
     /** An in-sync replica that can lead must have replaced a leader that cannot. */
     private void isLedIfPossible(PartitionId partition, PartitionState state) {
         if (state != null && !isGoing(partition.topic())) {
-            boolean someCan = state.isr().stream().anyMatch(id -> canLead(id, partition));
+            boolean someCan = state.isr().without(awaitingOthers(partition, state)).stream().anyMatch(id -> canLead(id, partition));
             expect(
                     !someCan || (state.hasLeader() && seemsToLead(state.leader(), partition)),
                     "{} has a leader that cannot lead, and others could: {}",
                     partition,
                     state);
         }
+    }
+
+    /**
+     * The members of the ISR that have crashed, if none of the ISR that Apache Kafka would have can lead: the partition has no leader
+     * there either. The exhaustive search checks that the controller is right about that ISR.
+     */
+    private Replicas awaitingOthers(PartitionId partition, PartitionState state) {
+        return world.activeController()
+                .map(active -> active.loop().status().image().claims(partition))
+                .filter(claims -> claims.kafkaIsr(state).stream().noneMatch(id -> canLead(id, partition)))
+                .map(LeaderClaims::doubtful)
+                .orElse(Replicas.NONE);
     }
 
     private void leadsInTime(SimNode node) {

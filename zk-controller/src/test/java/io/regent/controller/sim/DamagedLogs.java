@@ -25,8 +25,13 @@ final class DamagedLogs {
     private final SimWorld world;
     private final Map<PartitionId, History> histories = new HashMap<>();
 
-    /** Since when Regent's controllers have kept their record of the registrations without a term of Kafka's in between. */
+    /** Since when an unbroken series of Regent's terms has kept its record of the registrations. */
     private long rememberedSinceMs = NEVER;
+
+    private int lastEpoch;
+
+    /** Until when a controller may act on an operator's request for unclean elections, which ends all waits. */
+    private long waitsAreEndedUntilMs = -1;
 
     private static final class History {
         final Map<Integer, Damage> damages = new HashMap<>();
@@ -142,6 +147,10 @@ final class DamagedLogs {
         return history.leaderlessSinceMs <= nowMs() - SimController.RECOVERY_TIMEOUT_MS;
     }
 
+    void uncleanElectionsWereRequested() {
+        waitsAreEndedUntilMs = nowMs() + RecordChecks.UNSEEN_MS;
+    }
+
     /** A broker has not told the controller where its log ends, or in which epoch. */
     void queryWasRefused(PartitionId partition) {
         of(partition).queryRefusedMs = nowMs();
@@ -149,8 +158,12 @@ final class DamagedLogs {
 
     /** A transaction was committed, and {@link SafetyChecks} has seen it. */
     void agreed(SimZooKeeper.Txn txn) {
-        if (world.safetyChecks().termBegan() == txn.zxid()
-                && world.controllerNode().filter(node -> !node.role().isKafka()).isEmpty()) {
+        int epoch = world.safetyChecks().controllerEpoch();
+        boolean isNextOfRegent = epoch == lastEpoch + 1
+                && world.controllerNode().filter(SimNode::runsController).isPresent();
+        boolean breaksSeries = epoch != lastEpoch && !isNextOfRegent;
+        lastEpoch = epoch;
+        if (breaksSeries) {
             rememberedSinceMs = NEVER;
         } else if (txn.changes().stream().anyMatch(change -> change.path().equals(KnownBrokersZnode.PATH))) {
             rememberedSinceMs = Math.min(rememberedSinceMs, nowMs());
@@ -165,6 +178,6 @@ final class DamagedLogs {
                 .mapToObj(history.damages::get)
                 .filter(damage -> !damage.isOutOfKafkasIsr)
                 .anyMatch(damage ->
-                        hasWaited(history) || damage.atMs <= history.queryRefusedMs || damage.atMs <= rememberedSinceMs);
+                        hasWaited(history) || nowMs() <= waitsAreEndedUntilMs || damage.atMs <= history.queryRefusedMs || damage.atMs <= rememberedSinceMs);
     }
 }

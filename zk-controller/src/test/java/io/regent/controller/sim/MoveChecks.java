@@ -2,12 +2,14 @@ package io.regent.controller.sim;
 
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import io.regent.metadata.znode.TopicZnode;
 import java.util.HashMap;
@@ -37,7 +39,8 @@ final class MoveChecks {
     /** What a tool last wrote into {@code /admin/reassign_partitions}. */
     private Map<PartitionId, Replicas> ordered = Map.of();
 
-    private int minIsr;
+    /** Until a broker has reported {@code min.insync.replicas}, the controller moves replicas without regard to it, as Kafka's does. */
+    private int minIsr = 1;
 
     /** A move that the plan has begun, and whose removed replicas are still in the topic's znode. */
     private static final class Running {
@@ -59,12 +62,6 @@ final class MoveChecks {
     MoveChecks(SimWorld world) {
         this.world = world;
         this.znodes = world.safetyChecks();
-        this.minIsr = world.minIsr();
-    }
-
-    /** A controller that may not read {@code min.insync.replicas} moves replicas without regard to it, as Apache Kafka's does. */
-    void minIsrWasDenied() {
-        minIsr = 1;
     }
 
     List<PartitionId> moving() {
@@ -98,6 +95,8 @@ final class MoveChecks {
             isOfTopics |= change.path().startsWith(TopicZnode.PARENT);
             if (change.isCreation() && change.path().equals(ReassignPartitionsZnode.PATH)) {
                 noteOrders(change.after().data());
+            } else if (change.isOfData() && change.path().equals(KnownBrokersZnode.PATH)) {
+                noteMinIsr(change.after().data());
             }
         }
         world.counters()
@@ -119,6 +118,16 @@ final class MoveChecks {
     private void noteOrders(byte[] data) {
         try {
             ordered = ReassignPartitionsZnode.decode(data);
+        } catch (BadZnodeException e) {
+            world.violate(e.getMessage());
+        }
+    }
+
+    private void noteMinIsr(byte[] data) {
+        try {
+            boolean isKnown = KnownBrokersZnode.decode(data).brokers().values().stream()
+                    .anyMatch(broker -> broker.minIsr() != KnownBrokers.UNKNOWN_MIN_ISR);
+            minIsr = isKnown ? world.minIsr() : 1;
         } catch (BadZnodeException e) {
             world.violate(e.getMessage());
         }

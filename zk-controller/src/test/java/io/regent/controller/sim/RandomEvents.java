@@ -223,6 +223,9 @@ final class RandomEvents {
 
     private void elect() {
         boolean unclean = world.isUncleanAllowed() && clock.oneIn(2);
+        if (unclean) {
+            world.recordChecks().uncleanElectionsWereRequested();
+        }
         request(new ControllerRequests.ElectLeaders(
                 unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED, Optional.empty()));
     }

@@ -97,6 +97,10 @@ final class RecordChecks {
         copiesWereLost();
     }
 
+    void uncleanElectionsWereRequested() {
+        damagedLogs.uncleanElectionsWereRequested();
+    }
+
     void queryWasRefused(PartitionId partition) {
         damagedLogs.queryWasRefused(partition);
     }

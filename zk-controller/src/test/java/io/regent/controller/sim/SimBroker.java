@@ -142,7 +142,6 @@ final class SimBroker {
     /** What the controller is told of the static {@code min.insync.replicas}. */
     int describeMinIsr() {
         if (node.denies(Mistake.NO_DESCRIBE_CONFIGS)) {
-            world.moveChecks().minIsrWasDenied();
             world.counters().reach(Situation.QUERY_DENIED);
             return KnownBrokers.UNKNOWN_MIN_ISR;
         }

@@ -94,7 +94,8 @@ final class Convergence {
     private Optional<SimNode> findController() {
         Optional<SimNode> holder = world.controllerNode();
         List<SimNode> controllers = world.nodes().values().stream()
-                .filter(node -> node.isActiveController() || (node.role().isKafka() && holder.equals(Optional.of(node))))
+                .filter(node ->
+                        node.isActiveController() || (node.role().isKafka() && holder.equals(Optional.of(node))))
                 .toList();
         expect(controllers.size() == 1, "{} nodes are the active controller", controllers.size());
         expect(holder.filter(controllers::contains).isPresent(), "/controller does not name the active controller");
@@ -170,7 +171,8 @@ final class Convergence {
     /** An in-sync replica that can lead must have replaced a leader that cannot. */
     private void isLedIfPossible(PartitionId partition, PartitionState state) {
         if (state != null && !isGoing(partition.topic())) {
-            boolean someCan = state.isr().without(awaitingOthers(partition, state)).stream().anyMatch(id -> canLead(id, partition));
+            boolean someCan = state.isr().without(awaitingOthers(partition, state)).stream()
+                    .anyMatch(id -> canLead(id, partition));
             expect(
                     !someCan || (state.hasLeader() && seemsToLead(state.leader(), partition)),
                     "{} has a leader that cannot lead, and others could: {}",

@@ -30,21 +30,24 @@ class CutOffLeaderTest {
 
     @Test
     void itAcceptsNoWritesWhileAnotherBrokerLeads() {
-        byte[] topic = TopicZnode.encode(new TopicId(7, 7), new Assignment[] {Assignment.of(Replicas.of(1, 2, 3))});
         world.pass(SETTLE_MS);
+        // A leader that is the controller too would shrink its ISR before it is reported, and then could not be replaced.
+        Replicas replicas = Replicas.of(world.brokerIds()).without(world.activeController().orElseThrow().id());
+        int leader = replicas.get(0);
+        byte[] topic = TopicZnode.encode(new TopicId(7, 7), new Assignment[] {Assignment.of(replicas)});
         world.zooKeeper()
                 .writeByHand(
                         List.of(Op.create(TopicZnode.path("t"), topic, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
         world.pass(SETTLE_MS);
-        SimBroker.Replica led = world.nodes().get(1).broker().replicas().get(PARTITION);
+        SimBroker.Replica led = world.nodes().get(leader).broker().replicas().get(PARTITION);
 
-        world.nodes().tailMap(2).keySet().forEach(other -> world.network().cut(1, other));
+        world.brokerIds().stream().filter(other -> other != leader).forEach(other -> world.network().cut(leader, other));
         world.pass(SETTLE_MS);
         int records = led.log.records().size();
         world.pass(SETTLE_MS);
 
-        assertThat(world.safetyChecks().states().get(PARTITION).leader()).isIn(2, 3);
-        assertThat(led.leader).as("no controller has reached it").isEqualTo(1);
+        assertThat(world.safetyChecks().states().get(PARTITION).leader()).isIn(replicas.without(leader).toList());
+        assertThat(led.leader).as("no controller has reached it").isEqualTo(leader);
         assertThat(led.log.records()).hasSize(records);
         world.heal();
     }

@@ -75,11 +75,13 @@ final class DamagedLogs {
         Damage damage = new Damage(nowMs());
         Damage earlier = of(partition).damages.put(broker.id(), damage);
         damage.isOutOfKafkasIsr = earlier != null && earlier.isOutOfKafkasIsr;
-        afterSessionWasSeenToEnd(broker.registeredSession(), world.safetyChecks().terms(), SEEN_MS, () -> {
-            Replicas survivors = isrInKafka(partition)
-                    .filter(id -> isComplete.test(id) && !world.nodes().get(id).wasGoneSince(damage.atMs));
-            damage.isOutOfKafkasIsr |= !survivors.isEmpty();
-        });
+        afterSessionWasSeenToEnd(
+                broker.registeredSession(), world.safetyChecks().terms(), SEEN_MS, () -> {
+                    Replicas survivors = isrInKafka(partition)
+                            .filter(id -> isComplete.test(id)
+                                    && !world.nodes().get(id).wasGoneSince(damage.atMs));
+                    damage.isOutOfKafkasIsr |= !survivors.isEmpty();
+                });
     }
 
     /** Does nothing if the controller fails meanwhile: Kafka's next controller may then miss the restart. */
@@ -177,7 +179,9 @@ final class DamagedLogs {
                 .filter(history.damages::containsKey)
                 .mapToObj(history.damages::get)
                 .filter(damage -> !damage.isOutOfKafkasIsr)
-                .anyMatch(damage ->
-                        hasWaited(history) || nowMs() <= waitsAreEndedUntilMs || damage.atMs <= history.queryRefusedMs || damage.atMs <= rememberedSinceMs);
+                .anyMatch(damage -> hasWaited(history)
+                        || nowMs() <= waitsAreEndedUntilMs
+                        || damage.atMs <= history.queryRefusedMs
+                        || damage.atMs <= rememberedSinceMs);
     }
 }

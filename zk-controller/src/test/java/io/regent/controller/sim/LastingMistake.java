@@ -60,7 +60,8 @@ final class LastingMistake {
     }
 
     private void restartHealthyNode() {
-        // In Apache Kafka any broker can win a vacant /controller. A node of Regent's can notice only that it denies requests.
+        // In Apache Kafka any broker can win a vacant /controller. A node of Regent's can notice only that it denies
+        // requests.
         boolean mayVacate = made.mistake() != Mistake.WRONG_ADDRESS
                 && !(made.mistake().disablesBroker() && made.node().role().isKafka());
         List<SimNode> healthy = world.nodes().values().stream()
@@ -137,7 +138,8 @@ final class LastingMistake {
 
     private void require(boolean holds, String otherwise) {
         if (!holds) {
-            world.check("with the mistake " + made.mistake() + " of node " + made.node().id() + ": " + otherwise);
+            world.check("with the mistake " + made.mistake() + " of node "
+                    + made.node().id() + ": " + otherwise);
         }
     }
 }

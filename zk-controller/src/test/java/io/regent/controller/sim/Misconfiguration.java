@@ -54,7 +54,9 @@ final class Misconfiguration {
 
     /** The caller restarts a broker whose file has changed. */
     void make(Made next) {
-        world.trace().add("an operator makes the mistake " + next.mistake() + " with node " + next.node().id());
+        world.trace()
+                .add("an operator makes the mistake " + next.mistake() + " with node "
+                        + next.node().id());
         made = Optional.of(next);
         if (next.mistake() == Mistake.COPIED_CONFIGURATION) {
             SimNode machine = next.node().copy();

@@ -157,7 +157,8 @@ final class RecordChecks {
     private void reassigned(PartitionId partition) {
         Replicas isr = znodes.states().get(partition).isr();
         if (isr.stream()
-                .anyMatch(id -> usableLog(id, partition).isEmpty() || (damagedLogs.isDamaged(partition, id) && !isComplete(id, partition)))) {
+                .anyMatch(id -> usableLog(id, partition).isEmpty()
+                        || (damagedLogs.isDamaged(partition, id) && !isComplete(id, partition)))) {
             keepOnlyCopiesOn(partition, znodes.assignment(partition).target().union(isr));
         }
     }
@@ -217,7 +218,8 @@ final class RecordChecks {
             }
             uncleanEpochs.put(key(partition), after.leaderEpoch());
             keepOnlyCopiesOn(partition, Replicas.of(after.leader()));
-        } else if (isComplete(after.leader(), partition) && before.isr().stream().noneMatch(id -> isComplete(id, partition))) {
+        } else if (isComplete(after.leader(), partition)
+                && before.isr().stream().noneMatch(id -> isComplete(id, partition))) {
             world.counters().reach(Situation.COMPLETE_LOG_PREFERRED_TO_DAMAGED_ISR);
         }
     }

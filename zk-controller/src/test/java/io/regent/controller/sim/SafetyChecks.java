@@ -168,7 +168,10 @@ final class SafetyChecks {
     /** The name of a topic that exists. */
     String nameOf(TopicRef topic) {
         return topic.isById()
-                ? topics.keySet().stream().filter(name -> idOf(name).equals(topic.id())).findFirst().orElseThrow()
+                ? topics.keySet().stream()
+                        .filter(name -> idOf(name).equals(topic.id()))
+                        .findFirst()
+                        .orElseThrow()
                 : topic.name();
     }
 
@@ -314,7 +317,9 @@ final class SafetyChecks {
 
     /** Whether a leader writes its ISR. The writes of a controller have a second operation, which checks its epoch. */
     private boolean isOfLeader(SimZooKeeper.Txn txn) {
-        return isrWriters.contains(txn.session()) && txn.request() != null && txn.request().ops().size() == 1;
+        return isrWriters.contains(txn.session())
+                && txn.request() != null
+                && txn.request().ops().size() == 1;
     }
 
     /** A deletion znode refers to the topic that existed when it was created, if any. */
@@ -442,7 +447,8 @@ final class SafetyChecks {
                 after);
     }
 
-    private void stateChanged(PartitionId partition, SimTree.Change change, boolean byHand, boolean byLeader) throws BadZnodeException {
+    private void stateChanged(PartitionId partition, SimTree.Change change, boolean byHand, boolean byLeader)
+            throws BadZnodeException {
         if (change.isDeletion()) {
             states.remove(partition);
             return;
@@ -458,7 +464,11 @@ final class SafetyChecks {
             return;
         }
         removedByHand.getOrDefault(partition.topic(), Set.of()).forEach(former -> isDurable(former, partition, after));
-        check(byLeader || after.controllerEpoch() == termEpoch, "{} is written under an old epoch: {}", partition, after);
+        check(
+                byLeader || after.controllerEpoch() == termEpoch,
+                "{} is written under an old epoch: {}",
+                partition,
+                after);
         if (before == null) {
             return;
         }

@@ -22,6 +22,7 @@ record SimEvidence(SimWorld world, SimNode node, String kernel) implements Proce
     @Override
     public CompletableFuture<Boolean> anotherProcessListensAt(List<Endpoint> endpoints) {
         SimNode listening = world.network().at(endpoints.getFirst().port());
-        return CompletableFuture.completedFuture(listening != node && world.network().reaches(node, listening.id()));
+        return CompletableFuture.completedFuture(
+                listening != node && world.network().reaches(node, listening.id()));
     }
 }

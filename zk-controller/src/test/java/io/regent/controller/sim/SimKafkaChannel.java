@@ -64,7 +64,8 @@ final class SimKafkaChannel implements BrokerConnection.Listener {
         world.safetyChecks().states().forEach((partition, state) -> {
             PartitionState before = announced.put(partition, state);
             if (!state.equals(before)) {
-                List<Integer> replicas = world.safetyChecks().assignment(partition).replicas().toList();
+                List<Integer> replicas =
+                        world.safetyChecks().assignment(partition).replicas().toList();
                 topicIds.put(partition.topic(), world.safetyChecks().uuidOf(partition.topic()));
                 metadata.add(metadata(partition, state).setReplicas(replicas));
                 if (replicas.contains(to.id()) && (before == null || before.leaderEpoch() != state.leaderEpoch())) {
@@ -74,15 +75,28 @@ final class SimKafkaChannel implements BrokerConnection.Listener {
         });
         if (!metadata.isEmpty() || !liveBrokers.equals(announcedBrokers)) {
             announcedBrokers = new TreeSet<>(liveBrokers);
-            List<UpdateMetadataBroker> live =
-                    liveBrokers.stream().map(id -> new UpdateMetadataBroker().setId(id)).toList();
+            List<UpdateMetadataBroker> live = liveBrokers.stream()
+                    .map(id -> new UpdateMetadataBroker().setId(id))
+                    .toList();
             queue.add(new UpdateMetadataRequest.Builder(
-                            ApiKeys.UPDATE_METADATA.latestVersion(), from.id(), controllerEpoch, brokerEpoch, metadata, live, topicIds)
+                            ApiKeys.UPDATE_METADATA.latestVersion(),
+                            from.id(),
+                            controllerEpoch,
+                            brokerEpoch,
+                            metadata,
+                            live,
+                            topicIds)
                     .build());
         }
         if (!roles.isEmpty()) {
             queue.add(new LeaderAndIsrRequest.Builder(
-                            ApiKeys.LEADER_AND_ISR.latestVersion(), from.id(), controllerEpoch, brokerEpoch, roles, topicIds, List.of())
+                            ApiKeys.LEADER_AND_ISR.latestVersion(),
+                            from.id(),
+                            controllerEpoch,
+                            brokerEpoch,
+                            roles,
+                            topicIds,
+                            List.of())
                     .build());
         }
         sendNext();

@@ -90,10 +90,13 @@ final class SimKafkaController implements ZkSession.Listener {
         }
         if (controller.isEmpty() && node.isRegistered()) {
             write(handle, new SimKafkaTerm.Step(election(epochZnode, epoch), () -> {}));
-        } else if (controller.filter(znode -> znode.owner() == handle.sessionId()).isPresent()) {
+        } else if (controller
+                .filter(znode -> znode.owner() == handle.sessionId())
+                .isPresent()) {
             if (term.isEmpty()) {
                 world.trace().add("Kafka's controller on node " + node.id() + " begins term " + epoch);
-                term = Optional.of(new SimKafkaTerm(world, node, epoch, epochZnode.orElseThrow().version()));
+                term = Optional.of(new SimKafkaTerm(
+                        world, node, epoch, epochZnode.orElseThrow().version()));
             }
             term.get().next().ifPresent(step -> write(handle, step));
         }
@@ -102,23 +105,30 @@ final class SimKafkaController implements ZkSession.Listener {
     private List<Op> election(Optional<SimTree.Node> epochZnode, int epoch) {
         if (epochZnode.isEmpty()) {
             return List.of(Op.create(
-                    ControllerEpochZnode.PATH, ControllerEpochZnode.encode(0), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+                    ControllerEpochZnode.PATH,
+                    ControllerEpochZnode.encode(0),
+                    Ids.OPEN_ACL_UNSAFE,
+                    CreateMode.PERSISTENT));
         }
         byte[] content = ControllerZnode.encode(node.id(), world.clock().nowMs());
         return List.of(
                 Op.create(ControllerZnode.PATH, content, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL),
-                Op.setData(ControllerEpochZnode.PATH, ControllerEpochZnode.encode(epoch + 1), epochZnode.get().version()));
+                Op.setData(
+                        ControllerEpochZnode.PATH,
+                        ControllerEpochZnode.encode(epoch + 1),
+                        epochZnode.get().version()));
     }
 
     /** A step that fails, or whose outcome is unknown, is decided again from what ZooKeeper then holds. */
     private void write(ZkHandle handle, SimKafkaTerm.Step step) {
         isWriting = true;
-        var unused = handle.multi(step.ops()).whenComplete((results, failure) -> session.thread().execute(() -> {
-            isWriting = false;
-            if (failure == null) {
-                step.whenDurable().run();
-                look();
-            }
-        }));
+        var unused = handle.multi(step.ops())
+                .whenComplete((results, failure) -> session.thread().execute(() -> {
+                    isWriting = false;
+                    if (failure == null) {
+                        step.whenDurable().run();
+                        look();
+                    }
+                }));
     }
 }

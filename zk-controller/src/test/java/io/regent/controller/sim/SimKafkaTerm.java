@@ -81,13 +81,15 @@ final class SimKafkaTerm {
 
     void end() {
         brokers.values().forEach(SimKafkaChannel::close);
-        requests.forEach(each -> each.response().completeExceptionally(new IllegalStateException("the term has ended")));
+        requests.forEach(
+                each -> each.response().completeExceptionally(new IllegalStateException("the term has ended")));
     }
 
     /** The next event that has to be handled. Before any request is, the brokers are sent what has changed. */
     Optional<Step> next() {
         if (!hasTakenOver) {
-            Rule takeOver = (kafka, state, live) -> kafka.takeOver(state, kafka.replicas().without(live), live);
+            Rule takeOver = (kafka, state, live) ->
+                    kafka.takeOver(state, kafka.replicas().without(live), live);
             return Optional.of(new Step(decideAll(takeOver), () -> hasTakenOver = true));
         }
         SortedMap<Integer, Long> registered = registered();
@@ -116,7 +118,9 @@ final class SimKafkaTerm {
     }
 
     private void add(int id, long brokerEpoch) {
-        brokers.computeIfAbsent(id, same -> new SimKafkaChannel(world, node, epoch, world.nodes().get(id), brokerEpoch));
+        brokers.computeIfAbsent(
+                id,
+                same -> new SimKafkaChannel(world, node, epoch, world.nodes().get(id), brokerEpoch));
     }
 
     private void remove(int id) {
@@ -167,7 +171,8 @@ final class SimKafkaTerm {
                 if (znodes.states().containsKey(partition)) {
                     continue;
                 }
-                Replicas isr = content.assignments()[number].replicas().filter(live(PartitionState.NO_LEADER)::contains);
+                Replicas isr =
+                        content.assignments()[number].replicas().filter(live(PartitionState.NO_LEADER)::contains);
                 if (!isr.isEmpty()) {
                     missing.put(PartitionStateZnode.partitionsPath(name), null);
                     missing.put(PartitionStateZnode.partitionPath(partition), null);
@@ -208,7 +213,10 @@ final class SimKafkaTerm {
             shuttingDown.add(request.brokerId());
             ops = decideAll((kafka, state, live) -> kafka.shutDown(state, request.brokerId(), live));
         }
-        return respond(ops, new ControllerResponse.ShutdownProgress(outcome, PartitionSet.builder().build()));
+        return respond(
+                ops,
+                new ControllerResponse.ShutdownProgress(
+                        outcome, PartitionSet.builder().build()));
     }
 
     /** A simulated leader names one partition in each request. */

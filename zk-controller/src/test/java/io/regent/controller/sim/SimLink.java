@@ -75,7 +75,8 @@ final class SimLink implements BrokerConnection {
         short highest = switch (to.rules()) {
             case KAFKA_2_4 -> KAFKA_24.getOrDefault(key, lowest);
             case KAFKA_3_0 -> KAFKA_30.getOrDefault(key, lowest);
-            case KAFKA_3_9, REGENT -> to.usesOldestVersions() ? KAFKA_30.getOrDefault(key, lowest) : key.latestVersion();
+            case KAFKA_3_9, REGENT ->
+                to.usesOldestVersions() ? KAFKA_30.getOrDefault(key, lowest) : key.latestVersion();
         };
         return Optional.of(highest).filter(version -> version >= lowest);
     }

@@ -138,7 +138,8 @@ final class SimNode {
 
     /** Whether this broker denies the controllers the query for which this right is missing. */
     boolean denies(Mistake missingRight) {
-        return runsWith(Mistake.DENIES_CLUSTER_ACTION) || world.misconfiguration().is(missingRight);
+        return runsWith(Mistake.DENIES_CLUSTER_ACTION)
+                || world.misconfiguration().is(missingRight);
     }
 
     boolean isStopping() {
@@ -146,7 +147,9 @@ final class SimNode {
     }
 
     boolean hasSession(long sessionId) {
-        return session.handle().filter(handle -> handle.sessionId() == sessionId).isPresent();
+        return session.handle()
+                .filter(handle -> handle.sessionId() == sessionId)
+                .isPresent();
     }
 
     /** The session that has last created this node's registration. */
@@ -235,7 +238,9 @@ final class SimNode {
         kafkaRegistration = Optional.of(registrar);
         regentRegistration = Optional.empty();
         simController = Optional.empty();
-        kafkaController = role.candidacy() == Candidacy.NEVER ? Optional.empty() : Optional.of(new SimKafkaController(world, this));
+        kafkaController = role.candidacy() == Candidacy.NEVER
+                ? Optional.empty()
+                : Optional.of(new SimKafkaController(world, this));
         kafkaController.ifPresent(SimKafkaController::start);
         session.open();
         registrar.register(registration(), () -> kafkaController.ifPresent(SimKafkaController::lookSoon));
@@ -259,7 +264,8 @@ final class SimNode {
         SimProcess current = process;
         var unused = registrar
                 .register(registration().withMark(disk.open()))
-                .whenComplete((epoch, failure) -> current.after(0, failure == null ? () -> mine.start(registration()) : this::exit));
+                .whenComplete((epoch, failure) ->
+                        current.after(0, failure == null ? () -> mine.start(registration()) : this::exit));
     }
 
     private void exit() {
@@ -288,7 +294,8 @@ final class SimNode {
         if (role.isBroker()) {
             addresses++;
             kafkaRegistration.ifPresent(registrar -> registrar.change(registration()));
-            regentRegistration.ifPresent(registrar -> registrar.advertise(registration().endpoints()));
+            regentRegistration.ifPresent(
+                    registrar -> registrar.advertise(registration().endpoints()));
             simController.ifPresent(mine -> mine.advertise(registration().endpoints()));
         }
     }

@@ -117,7 +117,8 @@ final class SimReplication {
                 .thenApply(Optional::of)
                 .exceptionallyCompose(failure -> handle.sync(path)
                         .thenCompose(synced -> handle.read(path))
-                        .thenApply(found -> found.filter(znode -> Arrays.equals(znode.data(), data)).map(Znode::version)))
+                        .thenApply(found -> found.filter(znode -> Arrays.equals(znode.data(), data))
+                                .map(Znode::version)))
                 .whenComplete((version, failure) -> {
                     if (replica.leaderEpoch == leaderEpoch) {
                         replica.inFlight = false;

@@ -78,6 +78,7 @@ final class SimSilence {
             return new Answers(nowMs, before.isSilent(), before.hangs());
         }
         boolean isSilent = before.isSilent() || nowMs - before.lastMs() >= world.silenceTimeoutMs();
-        return new Answers(before.lastMs(), isSilent, before.hangs() || (isSilent && other.acceptsConnections() && !isCut));
+        return new Answers(
+                before.lastMs(), isSilent, before.hangs() || (isSilent && other.acceptsConnections() && !isCut));
     }
 }

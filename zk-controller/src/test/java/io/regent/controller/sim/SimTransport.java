@@ -61,7 +61,9 @@ final class SimTransport implements BrokerTransport {
                         Optional.empty(),
                         Map.of(),
                         to.servesOtherNodes() ? BrokerSurvey.Permission.ALLOWED : BrokerSurvey.Permission.DENIED,
-                        to.denies(Mistake.NO_DESCRIBE_CONFIGS) ? Map.of() : Map.of(BrokerSurvey.PROTOCOL_VERSION, protocol())));
+                        to.denies(Mistake.NO_DESCRIBE_CONFIGS)
+                                ? Map.of()
+                                : Map.of(BrokerSurvey.PROTOCOL_VERSION, protocol())));
             } else {
                 result.complete(BrokerSurvey.failed(broker, BrokerSurvey.Cause.UNREACHABLE, "simulated"));
             }

@@ -99,7 +99,8 @@ final class SimWorld implements AutoCloseable {
         this.minIsr = clock.oneIn(3) ? 1 : 2;
         Mixture mixture = Mixture.values()[clock.chance(Mixture.values().length)];
         boolean isKafkaVaried = mixture != Mixture.ONLY_REGENT && clock.oneIn(2);
-        this.kafkaRules = isKafkaVaried ? mixture.releases.get(clock.chance(mixture.releases.size())) : BrokerRules.KAFKA_3_9;
+        this.kafkaRules =
+                isKafkaVaried ? mixture.releases.get(clock.chance(mixture.releases.size())) : BrokerRules.KAFKA_3_9;
         this.hasKafkaController = isKafkaVaried && (kafkaRules == BrokerRules.KAFKA_3_9 || !clock.oneIn(3));
         this.producers = new SimProducers(clock, counters);
         this.brokerSafetyChecks = new BrokerSafetyChecks(safetyChecks, clock, this::violate);
@@ -123,7 +124,8 @@ final class SimWorld implements AutoCloseable {
 
     private void addNodes(int brokers, Mixture mixture) {
         boolean somePreferred = clock.oneIn(4);
-        SimRole kafka = new SimRole(SimRole.Kind.KAFKA_BROKER, hasKafkaController ? Candidacy.ORDINARY : Candidacy.NEVER);
+        SimRole kafka =
+                new SimRole(SimRole.Kind.KAFKA_BROKER, hasKafkaController ? Candidacy.ORDINARY : Candidacy.NEVER);
         for (int id = 1; id <= brokers; id++) {
             boolean isOfKafka = mixture == Mixture.ONLY_KAFKA || (mixture == Mixture.BOTH && clock.oneIn(2));
             add(id, isOfKafka ? kafka : new SimRole(SimRole.Kind.REGENT_BROKER, candidacy(somePreferred)));
@@ -431,8 +433,7 @@ final class SimWorld implements AutoCloseable {
             case ControllerResponse.PartitionsAltered altered ->
                 altered.partitions().stream()
                         .filter(each -> each.outcome().isOk())
-                        .forEach(each ->
-                                safetyChecks.stateIsAnswered(each.topic(), each.partition(), each.state()));
+                        .forEach(each -> safetyChecks.stateIsAnswered(each.topic(), each.partition(), each.state()));
             default -> {}
         }
     }

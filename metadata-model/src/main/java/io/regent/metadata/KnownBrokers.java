@@ -10,12 +10,13 @@ import java.util.TreeMap;
  * partition states do not show that yet. Immutable.
  *
  * @param controllerEpoch the last term that kept this record; Apache Kafka's controllers keep none
- * @param otherTerms how many terms up to that one were not counted as Regent's; negative if that is unknown
+ * @param otherTerms how many terms up to that one were not counted as Regent's, if {@link #isCounted}. It is negative after the
+ *     controller epoch was set back by hand
  * @param brokers by broker id
  */
 public record KnownBrokers(int controllerEpoch, int otherTerms, SortedMap<Integer, Entry> brokers) {
 
-    private static final int UNCOUNTED = -1;
+    private static final int UNCOUNTED = Integer.MIN_VALUE;
 
     /** No term has kept a record. */
     public static final KnownBrokers NONE = new KnownBrokers(-1, new TreeMap<>());
@@ -35,6 +36,11 @@ public record KnownBrokers(int controllerEpoch, int otherTerms, SortedMap<Intege
         this(controllerEpoch, UNCOUNTED, brokers);
     }
 
+    /** Whether the record says how many terms were Regent's. */
+    public boolean isCounted() {
+        return otherTerms != UNCOUNTED;
+    }
+
     /** Whether a term has kept this record. Otherwise nothing is known about earlier registrations. */
     public boolean isKept() {
         return controllerEpoch != NONE.controllerEpoch;
@@ -49,7 +55,7 @@ public record KnownBrokers(int controllerEpoch, int otherTerms, SortedMap<Intege
      */
     public KnownBrokers inheritedBy(int epoch, int regentTerms) {
         int others = epoch - regentTerms;
-        boolean isUnbroken = controllerEpoch == epoch - 1 || (otherTerms >= 0 && otherTerms == others);
+        boolean isUnbroken = controllerEpoch == epoch - 1 || (isCounted() && otherTerms == others);
         return isUnbroken
                 ? new KnownBrokers(controllerEpoch, others, brokers)
                 : new KnownBrokers(NONE.controllerEpoch, others, NONE.brokers);

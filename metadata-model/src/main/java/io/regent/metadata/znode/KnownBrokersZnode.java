@@ -22,7 +22,7 @@ public final class KnownBrokersZnode {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             json.writeNumberField("controller_epoch", known.controllerEpoch());
-            if (known.otherTerms() >= 0) {
+            if (known.isCounted()) {
                 json.writeNumberField("other_terms", known.otherTerms());
             }
             json.writeArrayFieldStart("brokers");
@@ -53,7 +53,7 @@ public final class KnownBrokersZnode {
             switch (fields.name()) {
                 case "version" -> version = fields.integer();
                 case "controller_epoch" -> controllerEpoch = fields.integer();
-                case "other_terms" -> otherTerms = fields.integer(0);
+                case "other_terms" -> otherTerms = fields.integer();
                 case "brokers" ->
                     fields.list(() -> broker(fields.object()))
                             .forEach(each -> brokers.put(each.getKey(), each.getValue()));

@@ -59,6 +59,16 @@ class HistoryZnodesTest {
     }
 
     @Test
+    void termsAreStillCountedAfterTheControllerEpochWasSetBack() throws BadZnodeException {
+        KnownBrokers known = KnownBrokers.NONE.inheritedBy(2, 9).keptBy(2, new TreeMap<>());
+
+        KnownBrokers stored = KnownBrokersZnode.decode(KnownBrokersZnode.encode(known));
+
+        assertThat(stored.inheritedBy(4, 11).isKept()).isTrue();
+        assertThat(stored.inheritedBy(4, 10).isKept()).isFalse();
+    }
+
+    @Test
     void locksAreOneMoreFieldOfAMark() throws BadZnodeException {
         byte[] data = json("{'version':2,'previous_epoch':7,'locks':['a','b']}");
 

@@ -31,8 +31,10 @@ class CutOffLeaderTest {
     @Test
     void itAcceptsNoWritesWhileAnotherBrokerLeads() {
         world.pass(SETTLE_MS);
-        // A leader that is the controller too would shrink its ISR before it is reported, and then could not be replaced.
-        Replicas replicas = Replicas.of(world.brokerIds()).without(world.activeController().orElseThrow().id());
+        // A leader that is the controller too would shrink its ISR before it is reported, and then could not be
+        // replaced.
+        Replicas replicas = Replicas.of(world.brokerIds())
+                .without(world.activeController().orElseThrow().id());
         int leader = replicas.get(0);
         byte[] topic = TopicZnode.encode(new TopicId(7, 7), new Assignment[] {Assignment.of(replicas)});
         world.zooKeeper()
@@ -41,12 +43,15 @@ class CutOffLeaderTest {
         world.pass(SETTLE_MS);
         SimBroker.Replica led = world.nodes().get(leader).broker().replicas().get(PARTITION);
 
-        world.brokerIds().stream().filter(other -> other != leader).forEach(other -> world.network().cut(leader, other));
+        world.brokerIds().stream()
+                .filter(other -> other != leader)
+                .forEach(other -> world.network().cut(leader, other));
         world.pass(SETTLE_MS);
         int records = led.log.records().size();
         world.pass(SETTLE_MS);
 
-        assertThat(world.safetyChecks().states().get(PARTITION).leader()).isIn(replicas.without(leader).toList());
+        assertThat(world.safetyChecks().states().get(PARTITION).leader())
+                .isIn(replicas.without(leader).toList());
         assertThat(led.leader).as("no controller has reached it").isEqualTo(leader);
         assertThat(led.log.records()).hasSize(records);
         world.heal();

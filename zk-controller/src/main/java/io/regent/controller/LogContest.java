@@ -76,13 +76,12 @@ final class LogContest {
         if (longer.offset() <= shorter.offset() || shorter.equals(LogEnd.DENIED)) {
             return false;
         }
-        boolean lacksEpochs = shorter.epoch() == LogEnd.EPOCH_NOT_REPORTED || longer.epoch() <= LogEnd.NO_EPOCH;
-        if (lacksEpochs) {
+        if (shorter.epoch() <= LogEnd.NO_EPOCH || longer.epoch() <= LogEnd.NO_EPOCH) {
             // A member of the ISR has every committed record unless it has lost its tail, and then it is the shorter
             // one.
             return shorter.offset() == 0 || builder.state(partition).isr().contains(challenger);
         }
-        if (shorter.offset() == 0 || shorter.epoch() == LogEnd.NO_EPOCH || shorter.epoch() == longer.epoch()) {
+        if (shorter.epoch() == longer.epoch()) {
             return true;
         }
         return longer.epoch() > shorter.epoch()

@@ -65,16 +65,12 @@ final class LogElection {
         Optional<String> condition = ordered || live.isEmpty() ? Optional.empty() : conditionWithoutTimer();
         if (live.isEmpty() || condition.isPresent()) {
             builder.endComparison(partition);
-            condition.ifPresent(text -> builder.warnOfPartition("Partition " + partition + " has no leader until "
-                    + text + ". An unclean election ends the wait, and may lose records."));
+            condition.ifPresent(this::warnOfWait);
             return;
         }
         LogComparison begun = running.orElseGet(() -> LogComparison.begin(builder.tick()));
         LogContest contest = new LogContest(builder, partition, ordered ? begun.asRequested() : begun);
-        Replicas favourites = responsiveFirst(members, contest).union(kafkaMembers);
-        Replicas incumbents = favourites.isEmpty()
-                ? Replicas.of(responsiveFirst(live, contest).get(0))
-                : favourites;
+        Replicas incumbents = incumbents(contest, ordered);
         Optional<Integer> winner = contest.winner(incumbents, live.without(incumbents));
         Replicas absent = members.isEmpty() ? Replicas.NONE : replicas.without(live);
 
@@ -86,14 +82,28 @@ final class LogElection {
                     + " may lack acknowledged records, as after a crash.");
         } else if (winner.isEmpty()) {
             builder.continueComparison(partition, contest.comparison());
+        } else if (!ordered
+                && contest.hasTimedOut(winner.get())
+                && !members.isEmpty()
+                && !kafkaIsr.contains(winner.get())) {
+            builder.continueComparison(partition, contest.comparison());
+            warnOfWait("broker " + winner.get() + " responds");
         } else {
             warnOfUnseen(winner.get(), absent.union(live.filter(contest::hasTimedOut)));
-            elect(winner.get());
+            elect(winner.get(), !state.isr().contains(incumbents.get(0)));
         }
     }
 
-    private static Replicas responsiveFirst(Replicas brokers, LogContest contest) {
-        return brokers.filter(id -> !contest.hasTimedOut(id)).union(brokers);
+    /**
+     * The replicas that lead unless a comparison shows a better one, in the order of preference. A member that does not respond comes after
+     * those that do, and gives way to any live replica if an operator has requested the election.
+     */
+    private Replicas incumbents(LogContest contest, boolean ordered) {
+        Replicas responsive = live.filter(id -> !contest.hasTimedOut(id));
+        Replicas favourites = members.filter(responsive::contains)
+                .union(ordered ? Replicas.NONE : members)
+                .union(kafkaMembers.filter(responsive::contains));
+        return favourites.isEmpty() ? Replicas.of(responsive.union(live).get(0)) : favourites;
     }
 
     /** What the first two stages wait for; empty if they are passed. */
@@ -133,6 +143,11 @@ final class LogElection {
         }
     }
 
+    private void warnOfWait(String condition) {
+        builder.warnOfPartition("Partition " + partition + " has no leader until " + condition
+                + ". An unclean election ends the wait, and may lose records.");
+    }
+
     private void warnOfUnseen(int winner, Replicas unseen) {
         if (!unseen.without(winner).isEmpty()) {
             builder.warnOfPartition("Elected broker " + winner + " as the leader of partition " + partition
@@ -141,8 +156,7 @@ final class LogElection {
         }
     }
 
-    private void elect(int winner) {
-        boolean isUnclean = members.isEmpty();
+    private void elect(int winner, boolean isUnclean) {
         LeaderRecovery recovery = !isUnclean
                 ? state.recovery()
                 : builder.edit().base().protocol().hasLeaderRecovery()

@@ -4,16 +4,26 @@ import com.google.common.base.Splitter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The tables of differences in {@code docs/reference/conformance.md}. It remembers which rows were needed. One thread. */
+/**
+ * The tables of differences in {@code docs/reference/conformance.md}, and the values that {@code pinned.txt} adds to them. It remembers
+ * which rows and values were needed. One thread.
+ */
 public final class KnownDifferences {
     private static final Pattern QUOTED = Pattern.compile("`([^`]*)`");
 
     /** Where, field, Kafka, Regent and the reason. */
     private static final int COLUMNS = 5;
+
+    /** In the column of Regent, for values that are in {@code pinned.txt}. */
+    private static final String PINNED = "`(pinned)`";
+
+    private static final Pattern ANY = glob("*");
 
     private record Row(String text, Pattern where, Pattern field, Pattern kafka, Pattern regent) {
         boolean explains(Difference difference) {
@@ -23,18 +33,43 @@ public final class KnownDifferences {
                     && kafka.matcher(difference.kafka()).matches()
                     && regent.matcher(difference.regent()).matches();
         }
+
+        boolean isPinned() {
+            return text.contains(PINNED);
+        }
     }
 
     private final List<Row> rows = new ArrayList<>();
+    private final List<Row> pins = new ArrayList<>();
     private final Set<Row> needed = new HashSet<>();
 
+    /** @throws IllegalArgumentException if a row accepts every value of Regent's */
     public KnownDifferences(List<String> page) {
         for (String line : page) {
             List<String> cells =
                     Splitter.on('|').trimResults().omitEmptyStrings().splitToList(line);
             if (line.startsWith("| `") && cells.size() == COLUMNS) {
-                rows.add(new Row(
-                        line, anyOf(cells.get(0)), anyOf(cells.get(1)), anyOf(cells.get(2)), anyOf(cells.get(3))));
+                String regent = cells.get(3);
+                if (regent.contains("`*`")) {
+                    throw new IllegalArgumentException("this row accepts every value of Regent's: " + line);
+                }
+                Pattern accepted = regent.equals(PINNED) ? ANY : anyOf(regent);
+                rows.add(new Row(line, anyOf(cells.get(0)), anyOf(cells.get(1)), anyOf(cells.get(2)), accepted));
+            }
+        }
+        if (rows.stream().anyMatch(Row::isPinned)) {
+            readPins();
+        }
+    }
+
+    private void readPins() {
+        String where = "";
+        for (String line : Script.text("pinned").lines().toList()) {
+            if (line.startsWith("= ")) {
+                where = line.substring(2);
+            } else if (!line.isBlank() && !line.startsWith("#")) {
+                List<String> parts = Splitter.on('|').limit(2).trimResults().splitToList(line);
+                pins.add(new Row(where + " | " + line, glob(where), glob(parts.get(0)), ANY, glob(parts.get(1))));
             }
         }
     }
@@ -43,27 +78,36 @@ public final class KnownDifferences {
         return Pattern.compile(
                 QUOTED.matcher(cell)
                         .results()
-                        .map(quoted -> Splitter.on('*')
-                                .splitToStream(quoted.group(1))
-                                .map(Pattern::quote)
-                                .collect(Collectors.joining(".*")))
+                        .map(quoted -> glob(quoted.group(1)).pattern())
                         .collect(Collectors.joining("|")),
+                Pattern.DOTALL);
+    }
+
+    private static Pattern glob(String text) {
+        return Pattern.compile(
+                Splitter.on('*').splitToStream(text).map(Pattern::quote).collect(Collectors.joining(".*")),
                 Pattern.DOTALL);
     }
 
     public List<Difference> unexplained(List<Difference> found) {
         List<Difference> rest = new ArrayList<>();
         for (Difference difference : found) {
-            rows.stream()
-                    .filter(row -> row.explains(difference))
-                    .findFirst()
-                    .ifPresentOrElse(needed::add, () -> rest.add(difference));
+            List<Row> values =
+                    pins.stream().filter(pin -> pin.explains(difference)).toList();
+            Optional<Row> explanation = rows.stream()
+                    .filter(row -> row.explains(difference) && (!row.isPinned() || !values.isEmpty()))
+                    .findFirst();
+            explanation.ifPresentOrElse(needed::add, () -> rest.add(difference));
+            needed.addAll(values);
         }
         return rest;
     }
 
-    /** The rows that have explained nothing so far. */
+    /** The rows and the pinned values that have explained nothing so far. */
     public List<String> unneeded() {
-        return rows.stream().filter(row -> !needed.contains(row)).map(Row::text).toList();
+        return Stream.concat(rows.stream(), pins.stream())
+                .filter(row -> !needed.contains(row))
+                .map(Row::text)
+                .toList();
     }
 }

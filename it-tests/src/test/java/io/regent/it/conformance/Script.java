@@ -147,7 +147,7 @@ public final class Script {
                 .toList();
     }
 
-    private static String text(String name) {
+    static String text(String name) {
         try {
             return "\n"
                     + Resources.toString(Resources.getResource("conformance/" + name + ".txt"), StandardCharsets.UTF_8);

@@ -48,6 +48,13 @@ public record KafkaController(int epoch, Replicas replicas, boolean unclean) {
         return next.isPresent() ? state.elect(next.getAsInt(), isr, state.recovery(), epoch) : state;
     }
 
+    public PartitionState electPreferred(PartitionState state, Replicas live) {
+        int preferred = replicas.get(0);
+        return state.leader() != preferred && state.isr().contains(preferred) && live.contains(preferred)
+                ? state.elect(preferred, state.isr(), state.recovery(), epoch)
+                : state;
+    }
+
     /** The leader requests another ISR, with current epochs. The request is refused if any member is not registered. */
     public PartitionState alterIsr(PartitionState state, Replicas isr, Replicas live) {
         return live.containsAll(isr) ? state.withIsr(isr, LeaderRecovery.RECOVERED, epoch) : state;

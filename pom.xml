@@ -77,12 +77,16 @@
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.102.0</palantir.version>
     <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->
-    <test.jvm.compiler>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.tuning>
+    <!-- How many JVMs run the tests of a module side by side. Tests that talk to ZooKeeper mostly wait for it. -->
+    <test.forks>4</test.forks>
     <!-- The time limits end a test that hangs. -->
-    <test.jvm.args>-Xmx1g -Dregent.no.warm.up=true -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
+    <test.jvm.args>-Dregent.no.warm.up=true -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
     <!-- The level of tests that runs, as an expression of tags. Each test is in exactly one level: docs/development/testing.md. -->
     <test.level>!thorough &amp; !long</test.level>
     <it.level>${test.level}</it.level>
+    <!-- Whether the nodes of integration tests start from class archives. Recording them pays only in a run of many tests. -->
+    <test.archive>false</test.archive>
     <!-- Where each test class's output is kept. If this is empty, the output is printed as it comes. -->
     <test.output>${project.build.directory}/test-output</test.output>
     <!-- The file to which all test JVMs of one run append the time of each class. -->
@@ -343,10 +347,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Tests that talk to ZooKeeper mostly wait for it. -->
-            <forkCount>4</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <!-- Only inside a longer text does the plugin replace the number of the fork. -->
-            <argLine>${test.jvm.compiler} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.tuning} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The module test-support prints a line a class, and the output of classes that failed. -->
             <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
@@ -367,7 +370,7 @@
             <!-- Clusters mostly start, or wait for a time-out. -->
             <forkCount>3</forkCount>
             <!-- Only inside a longer text does the plugin replace the number of the fork. -->
-            <argLine>${test.jvm.compiler} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.tuning} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
               <disable>true</disable>
@@ -474,6 +477,7 @@
       <id>thorough</id>
       <properties>
         <test.level>thorough &amp; !long</test.level>
+        <test.archive>true</test.archive>
       </properties>
     </profile>
     <!-- The third level: benchmarks, endurance, and old versions of Kafka. -->
@@ -481,6 +485,7 @@
       <id>long</id>
       <properties>
         <test.level>long</test.level>
+        <test.archive>true</test.archive>
       </properties>
     </profile>
     <!-- A test that is named runs whatever its level is. -->

@@ -10,11 +10,6 @@
   <name>Regent :: it-tests</name>
   <description>Tests of whole processes, Apache Kafka's and its clients' among them</description>
 
-  <properties>
-    <!-- Whether nodes start from a class archive. Recording it takes longer than a single test gains from it. -->
-    <test.archive>true</test.archive>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -10,6 +10,11 @@
   <name>Regent :: zk-controller</name>
   <description>The controller, and access to ZooKeeper</description>
 
+  <properties>
+    <!-- Most of its tests wait for sessions and heartbeats. -->
+    <test.forks>6</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

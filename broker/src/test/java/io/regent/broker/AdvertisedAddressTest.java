@@ -11,10 +11,12 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker says so if the address that it advertises to other brokers does not lead to it. */
+@Tag("thorough")
 class AdvertisedAddressTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -54,9 +54,11 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class DynamicListenersTest {
     private static final String PLAINTEXT = "PLAINTEXT://127.0.0.1:0";
     private static final String BOTH = PLAINTEXT + ",SSL://127.0.0.1:0";

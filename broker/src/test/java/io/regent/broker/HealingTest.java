@@ -29,10 +29,12 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers 1, 2 and 3 with a topic of two replicas; broker 3 dies. */
+@Tag("thorough")
 class HealingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int RECORD_BYTES = 500_000;

@@ -35,10 +35,12 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
+@Tag("thorough")
 class LostZooKeeperTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** More than a broker and its topics cause: until then ZooKeeper refuses clients that have seen more than it has. */

@@ -46,6 +46,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** Three nodes whose inter-broker listener is secured. Clients use another listener. Node 1 is the first controller. */
+@Tag("thorough")
 class SecuredClusterTest {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final ScramMechanism SCRAM = ScramMechanism.SCRAM_SHA_512;

@@ -37,12 +37,14 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's session and Curator's clients against real servers with TLS and SASL. */
+@Tag("thorough")
 class ZooKeeperLoginTest {
 
     private static final int TIMEOUT_MS = 30_000;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of several vendors with default settings, against three brokers. */
-@Tag("thorough")
 class ClientsIT {
 
     private static final int RECORDS = 1_000;
@@ -85,6 +84,7 @@ class ClientsIT {
         assertLibrdkafkaTransactions(cluster);
     }
 
+    @Tag("long")
     @Test
     void librdkafkaDoesTheSameOnKafka() throws Exception {
         try (ItCluster kafka = ItCluster.startZooKeeperFor(1, Map.of(), new MixedLauncher().kafka("kafka-3.9", 1))) {

@@ -83,7 +83,7 @@ class DrillIT {
     }
 
     /** How soon writes go on depends on the machine, so any time is expected. */
-    @Tag("thorough")
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -118,8 +118,8 @@ class DrillIT {
                 .contains("drain: as expected", "is released", "Nothing acknowledged was lost.");
     }
 
+    @Tag("long")
     @Test
-    @Tag("thorough")
     void aSecuredClusterIsDrainedTwiceAndThenLosesItsLastBroker(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(
                 directory.resolve("drain.drill"),

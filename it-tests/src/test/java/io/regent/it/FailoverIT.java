@@ -13,9 +13,11 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills, pauses and outages under acks=all load: no acknowledged record is lost, and the cluster recovers by itself. */
+@Tag("thorough")
 class FailoverIT {
 
     private static final AtomicInteger TOPICS = new AtomicInteger();

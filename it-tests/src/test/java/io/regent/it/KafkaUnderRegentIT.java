@@ -111,6 +111,7 @@ class KafkaUnderRegentIT {
         }
     }
 
+    @Tag("long")
     @RepeatedTest(5)
     void everyIsrIsFullAgainAfterAllBrokersAndZooKeeperWereKilledAtOnce() throws Exception {
         createTopic();

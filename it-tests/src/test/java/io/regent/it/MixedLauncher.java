@@ -20,7 +20,7 @@ import java.util.function.Function;
 final class MixedLauncher implements NodeLauncher {
 
     /** Enough for a test's data, and quick to start. */
-    private static final List<String> SMALL_JVM = List.of(
+    static final List<String> SMALL_JVM = List.of(
             "-Xmx384m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
@@ -34,7 +34,12 @@ final class MixedLauncher implements NodeLauncher {
 
     /** Selects the Apache Kafka of a peer module for these brokers. */
     MixedLauncher kafka(String peer, int... brokers) {
-        NodeLauncher kafka = new KafkaLauncher(PeerProcess.libraries(peer), kafkaJvm());
+        return kafka(peer, KafkaArchive.optionsFor(peer), brokers);
+    }
+
+    /** The same, with these options in the place of those for the archive of Kafka's classes. */
+    MixedLauncher kafka(String peer, List<String> archiveOptions, int... brokers) {
+        NodeLauncher kafka = new KafkaLauncher(PeerProcess.libraries(peer), kafkaJvm(archiveOptions));
         for (int broker : brokers) {
             chosen.put(NodeName.broker(broker).toString(), kafka);
         }
@@ -69,8 +74,9 @@ final class MixedLauncher implements NodeLauncher {
         return all;
     }
 
-    private static List<String> kafkaJvm() {
+    private static List<String> kafkaJvm(List<String> archiveOptions) {
         List<String> jvm = new ArrayList<>(SMALL_JVM);
+        jvm.addAll(archiveOptions);
         Path logging = PeerProcess.testClasses().resolve("kafka-log4j.properties");
         jvm.add("-Dlog4j.configuration=" + logging.toUri());
         return jvm;

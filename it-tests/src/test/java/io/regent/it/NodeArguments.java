@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
  */
 final class NodeArguments {
 
+    /** Recording an archive pays only in a run of many tests. */
+    static final boolean USES_ARCHIVES = Boolean.getBoolean("regent.test.archive");
+
     private static final List<Path> JARS = Splitter.on(File.pathSeparatorChar)
             .splitToStream(System.getProperty("java.class.path"))
             .filter(entry -> entry.endsWith(".jar"))
@@ -40,7 +43,7 @@ final class NodeArguments {
             System.setProperty(
                     RegentJvm.CLASS_PATH,
                     JARS.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
-            if (Boolean.parseBoolean(System.getProperty("regent.test.archive", "true"))) {
+            if (USES_ARCHIVES) {
                 useArchive();
             }
         }
@@ -53,7 +56,7 @@ final class NodeArguments {
         // The work is done when the class is initialized.
     }
 
-    /** Makes nodes start from an archive, also under {@code bin/test}, which otherwise saves the time of recording one. */
+    /** Makes nodes start from an archive, also in a run that otherwise saves the time of recording one. */
     static void useArchive() {
         long changed = JARS.stream()
                 .mapToLong(jar -> jar.toFile().lastModified())

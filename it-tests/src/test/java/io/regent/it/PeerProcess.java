@@ -78,7 +78,10 @@ final class PeerProcess {
 
     private static List<String> peerOptions(String peer, String mainClass) {
         String classPath = libraries(peer) + "/*:" + testClasses();
-        return List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", classPath, mainClass);
+        List<String> options = new ArrayList<>(MixedLauncher.SMALL_JVM);
+        options.addAll(KafkaArchive.optionsFor(peer));
+        options.addAll(List.of("-cp", classPath, mainClass));
+        return options;
     }
 
     /** Runs the regent command as {@code bin/regent} does. It has to succeed; returns its output. */

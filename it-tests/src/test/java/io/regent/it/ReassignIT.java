@@ -21,6 +21,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class ReassignIT {
         cluster = ItCluster.start(4, Map.of());
     }
 
+    @Tag("thorough")
     @Test
     void kafkasToolMovesAPartitionAndNothingAcknowledgedIsLost() throws Exception {
         cluster.create(ItCluster.placed("moved", ORIGIN));
@@ -80,6 +82,7 @@ class ReassignIT {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aThrottledMoveIsSlowUntilItsThrottleIsRaisedAndVerifyingRemovesIt() throws Exception {
         createSlow("throttled");
@@ -110,6 +113,7 @@ class ReassignIT {
                 config -> config.get("leader.replication.throttled.replicas").isDefault());
     }
 
+    @Tag("thorough")
     @Test
     void aMoveThatIsCancelledLeavesNothingOnItsTargets() throws Exception {
         createSlow("cancelled");

@@ -1,6 +1,9 @@
 package io.regent.it;
 
+import org.junit.jupiter.api.Tag;
+
 /** Shows that what {@link SecuredClientsIT} expects of Regent is what Apache Kafka does. */
+@Tag("long")
 class SecuredClientsOnKafkaIT extends SecuredClientsIT {
     @Override
     MixedLauncher launcher() {

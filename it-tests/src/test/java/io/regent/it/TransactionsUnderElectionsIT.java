@@ -58,6 +58,7 @@ class TransactionsUnderElectionsIT {
     private final AtomicInteger commits = new AtomicInteger();
     private volatile boolean stopped;
 
+    @Tag("long")
     @Test
     void noTransactionOfEightProducersFailsDuringAHundredPreferredElections() throws Exception {
         try (ItCluster nodes = ItCluster.start(3, SETTINGS);

@@ -19,10 +19,10 @@ public final class TestPorts {
     /** Below every system's ephemeral range, so that no outgoing connection takes a port while its server restarts. */
     private static final int FIRST = 10_000;
 
-    private static final int RANGE = 1_000;
+    private static final int RANGE = 500;
 
     /** The last port given is below 15,000, where the command line looks for free ports. */
-    private static final int RANGES = 5;
+    private static final int RANGES = 10;
 
     private static final int START = FIRST + Integer.getInteger("regent.test.fork", 0) % RANGES * RANGE;
 

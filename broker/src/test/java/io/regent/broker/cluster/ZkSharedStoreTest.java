@@ -58,9 +58,11 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With the layout of ACLs, over a real ZooKeeper. */
+@Tag("thorough")
 class ZkSharedStoreTest {
     private static final AclLayout LAYOUT = new AclLayout();
     private static final ResourcePattern ORDERS = topic("orders");

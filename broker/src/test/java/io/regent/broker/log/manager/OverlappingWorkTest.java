@@ -31,14 +31,12 @@ import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletion, expiry, a stop or a jump of the clock in the middle of other work on a log. */
-@Tag("concurrent")
 class OverlappingWorkTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final long HOUR_MS = 3_600_000;

@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -46,7 +47,7 @@ final class DecisionBuilder {
     private final List<String> warnings = new ArrayList<>();
     private final WarningList partitionWarnings = new WarningList();
     private final SortedSet<Integer> restarted = new TreeSet<>();
-    private final SortedSet<Integer> settingsQueries = new TreeSet<>();
+    private final Set<Integer> settingsQueries = new TreeSet<>();
     private final SortedMap<Integer, SortedMap<PartitionId, Long>> logEndQueries = new TreeMap<>();
 
     private Optional<Throttles> throttles = Optional.empty();

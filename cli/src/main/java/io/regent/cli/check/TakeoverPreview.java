@@ -128,7 +128,8 @@ final class TakeoverPreview {
                 : Optional.of(Findings.of(
                         "takeover-partitions",
                         Level.WARNING,
-                        "A takeover would elect the replica with the longest log for " + Findings.some(compared) + ".",
+                        "A takeover would compare the logs of the replicas to elect a leader for "
+                                + Findings.some(compared) + ".",
                         LET_IT_SETTLE));
     }
 }

@@ -518,7 +518,6 @@ final class Scenario {
         return topic;
     }
 
-    /** The live brokers, and with {@code silent=1,2} the suspected ones. */
     /**
      * The live brokers, then the ids of the {@code silent} ones, which are suspected, and of the {@code unreachable} ones. A suspected broker
      * keeps its registration, unless {@code registered=3:23} gives another one or it is {@code deregistered}.

@@ -95,7 +95,7 @@ final class LogEndReader {
     private CompletableFuture<Void> readLastBatches() {
         Map<PartitionId, Long> endOffsets = new HashMap<>();
         searches.forEach((partition, search) -> endOffsets.put(partition, search.endOffset()));
-        return new LastBatchReader(connection, endOffsets).read().thenAccept(ends::putAll);
+        return new LastBatchReader(connection, endOffsets).read().thenAccept(read -> ends.putAll(read));
     }
 
     /** Each Fetch halves all open searches, so there are about as many as the highest leader epoch has bits. */

@@ -121,7 +121,7 @@ final class Cluster {
             case RESUME -> resume(node);
             case CUT -> node.isCut = true;
             case RECONNECT -> node.isCut = false;
-            case KILL -> end(node, Node.Process.KILLED, now);
+            case KILL -> end(node, Node.Status.KILLED, now);
             case STOP -> stop(node, now, choices);
             case PAUSE -> pause(node, now);
             case LOSE_TAIL -> damage(node, Logs.withoutLast(node.log));
@@ -131,8 +131,8 @@ final class Cluster {
             case MOVE_CONTROLLER -> controller.elect(node, choices);
             case ELECT_PREFERRED -> controller.electPreferred();
             case CHANGE_MIN_ISR -> minIsr = minIsr == 1 ? 2 : 1;
-            case CUT_POWER -> endAll(Node.Process.KILLED, now);
-            case STOP_ALL -> endAll(Node.Process.STOPPED, now);
+            case CUT_POWER -> endAll(Node.Status.KILLED, now);
+            case STOP_ALL -> endAll(Node.Status.STOPPED, now);
             case STALL_ZOOKEEPER -> stallZooKeeper(choices);
         }
         settle(choices);
@@ -187,7 +187,7 @@ final class Cluster {
         }
         mayOutlastController(choices);
         endSession(node);
-        node.process = Node.Process.RUNNING;
+        node.status = Node.Status.RUNNING;
         node.wasPaused = false;
         nodes.forEach(other -> other.heard &= ~(1 << node.id));
     }
@@ -210,13 +210,13 @@ final class Cluster {
     }
 
     private void pause(Node node, int now) {
-        node.process = Node.Process.PAUSED;
+        node.status = Node.Status.PAUSED;
         node.wasPaused = true;
         node.silentSince = now;
     }
 
     private static void resume(Node node) {
-        node.process = Node.Process.RUNNING;
+        node.status = Node.Status.RUNNING;
         node.wasPaused = false;
         node.silentSince = 0;
     }
@@ -224,22 +224,22 @@ final class Cluster {
     private void stop(Node node, int now, Choices choices) {
         mayOutlastController(choices);
         controller.shutDown(node);
-        end(node, Node.Process.STOPPED, now);
+        end(node, Node.Status.STOPPED, now);
         endSession(node);
     }
 
-    private void end(Node node, Node.Process how, int now) {
+    private void end(Node node, Node.Status how, int now) {
         if (node.runs()) {
             node.silentSince = now;
         }
-        if (how == Node.Process.KILLED) {
+        if (how == Node.Status.KILLED) {
             node.lastCleanEpoch = RegistrationMark.UNCLEAN;
         }
         if (node.isCut) {
             // No connection to it closes.
             nodes.forEach(other -> other.heard &= ~(1 << node.id));
         }
-        node.process = how;
+        node.status = how;
         node.role = PartitionState.NONE;
         node.heard = 0;
         node.seenAlive = 0;
@@ -248,7 +248,7 @@ final class Cluster {
     }
 
     /** ZooKeeper gives all sessions their whole timeout again when it starts, so they end together. */
-    private void endAll(Node.Process how, int now) {
+    private void endAll(Node.Status how, int now) {
         for (Node node : nodes) {
             if (!node.isDown()) {
                 end(node, how, now);

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** One node of a {@link Cluster}: its process, its session, its disk, and what it knows. Mutable; each cluster has copies of its own. */
 final class Node {
 
-    enum Process {
+    enum Status {
         RUNNING,
         PAUSED,
         KILLED,
@@ -24,7 +24,7 @@ final class Node {
     final int id;
     final BrokerRules rules;
 
-    Process process = Process.RUNNING;
+    Status status = Status.RUNNING;
     boolean isCut;
 
     /** The broker epoch of the registration, until the session ends. */
@@ -82,7 +82,7 @@ final class Node {
 
     Node copyWith(BrokerRules newRules) {
         Node copy = new Node(id, newRules);
-        copy.process = process;
+        copy.status = status;
         copy.isCut = isCut;
         copy.epoch = epoch;
         copy.isDeregistered = isDeregistered && !newRules.isKafka();
@@ -104,11 +104,11 @@ final class Node {
     }
 
     boolean runs() {
-        return process == Process.RUNNING;
+        return status == Status.RUNNING;
     }
 
     boolean isDown() {
-        return process == Process.KILLED || process == Process.STOPPED;
+        return status == Status.KILLED || status == Status.STOPPED;
     }
 
     boolean hasSession() {
@@ -159,7 +159,7 @@ final class Node {
                 .add(isRegent() ? heard : 0)
                 .add(isRegent() ? seenAlive : 0);
         if (isReplica) {
-            print.add(process == Process.KILLED)
+            print.add(status == Status.KILLED)
                     .add(isCut)
                     .add(log)
                     .add(isDamaged)

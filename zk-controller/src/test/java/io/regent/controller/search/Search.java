@@ -108,7 +108,7 @@ final class Search {
                             setup, violated.get().violation(), after.history().steps()));
                 } else if (isNew) {
                     Trial checked = after.checked();
-                    if (checked == after
+                    if (!checked.regent().isHealthy()
                             || checked.fingerprint() == fingerprint
                             || isNew(checked.fingerprint(), checked)) {
                         next.add(checked);

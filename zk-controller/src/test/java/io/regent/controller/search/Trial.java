@@ -61,7 +61,7 @@ record Trial(
             case WRITE -> regent.recordCount() < maxRecords && regent.service() != Cluster.Service.NONE;
             case FETCH -> regent.follows(node) && !regent.hasCaughtUp(node);
             case START -> node.isDown();
-            case RESUME -> node.process == Node.Process.PAUSED;
+            case RESUME -> node.status == Node.Status.PAUSED;
             case RECONNECT -> node.isCut && node.runs();
             case KILL -> !node.isDown();
             case STOP, PAUSE -> node.runs();
@@ -71,7 +71,7 @@ record Trial(
                         && regent.setup().variant() != Setup.Variant.NO_WITNESSES
                         && !node.isCut
                         && everywhere(each -> each.controller().owner() != node.id);
-            case LOSE_TAIL -> node.process == Node.Process.KILLED && node.log != 0;
+            case LOSE_TAIL -> node.status == Node.Status.KILLED && node.log != 0;
             case EMPTY_DISK -> node.isDown() && node.log != 0;
             case END_SESSION -> node.silentSince > 0;
             case WAIT -> true;

@@ -83,7 +83,7 @@ class DrillIT {
     }
 
     /** How soon writes go on depends on the machine, so any time is expected. */
-    @Tag("long")
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(
             strings = {

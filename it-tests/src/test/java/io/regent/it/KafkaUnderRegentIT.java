@@ -112,7 +112,12 @@ class KafkaUnderRegentIT {
     }
 
     @Tag("long")
-    @RepeatedTest(5)
+    @RepeatedTest(4)
+    void everyIsrIsFullAgainEachTimeThatAllWereKilled() throws Exception {
+        everyIsrIsFullAgainAfterAllBrokersAndZooKeeperWereKilledAtOnce();
+    }
+
+    @Test
     void everyIsrIsFullAgainAfterAllBrokersAndZooKeeperWereKilledAtOnce() throws Exception {
         createTopic();
         try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A controller-only node shows the groups, topics and disks of Apache Kafka's brokers, as a standby and as the active controller. */
-@Tag("long")
+@Tag("thorough")
 class LagBesideKafkaIT {
     private static final String TOPIC = "orders";
     private static final TopicPartition FIRST = new TopicPartition(TOPIC, 0);

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class TransactionsUnderElectionsIT {
     private static final int PRODUCERS = 8;
-    private static final int ELECTIONS = 100;
     private static final int PARTITIONS = 12;
     private static final int INTERNAL_PARTITIONS = 5;
     /** One in this many elections also moves the coordinators of transactions and groups. */
@@ -58,9 +57,18 @@ class TransactionsUnderElectionsIT {
     private final AtomicInteger commits = new AtomicInteger();
     private volatile boolean stopped;
 
+    @Test
+    void noTransactionOfEightProducersFailsDuringTwelvePreferredElections() throws Exception {
+        noTransactionFailsDuring(12);
+    }
+
     @Tag("long")
     @Test
     void noTransactionOfEightProducersFailsDuringAHundredPreferredElections() throws Exception {
+        noTransactionFailsDuring(100);
+    }
+
+    private void noTransactionFailsDuring(int elections) throws Exception {
         try (ItCluster nodes = ItCluster.start(3, SETTINGS);
                 Admin admin = nodes.admin();
                 ExecutorService threads = Executors.newFixedThreadPool(PRODUCERS)) {
@@ -73,7 +81,7 @@ class TransactionsUnderElectionsIT {
                 awaitCommits(PRODUCERS, producers);
                 nodes.awaitIsr(Topic.TRANSACTION_STATE_TOPIC_NAME, 3);
                 nodes.awaitIsr(Topic.GROUP_METADATA_TOPIC_NAME, 3);
-                for (int election = 1; election <= ELECTIONS; election++) {
+                for (int election = 1; election <= elections; election++) {
                     moved += elect(
                             admin,
                             election % COORDINATORS_MOVE_EVERY == 0
@@ -103,10 +111,10 @@ class TransactionsUnderElectionsIT {
                             .sorted()
                             .toList())
                     .isEqualTo(expected.stream().sorted().toList());
-            assertThat(moved).as("changes of leaders").isGreaterThan(ELECTIONS);
+            assertThat(moved).as("changes of leaders").isGreaterThan(elections);
             System.out.printf(
                     "%d elections moved %d leaders; %d transactions with %d records were committed%n",
-                    ELECTIONS, moved, commits.get(), expected.size());
+                    elections, moved, commits.get(), expected.size());
         }
     }
 

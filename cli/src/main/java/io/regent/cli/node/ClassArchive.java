@@ -10,12 +10,14 @@ import io.regent.cli.common.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -32,6 +34,12 @@ public record ClassArchive(Path file) {
 
     /** The number of archives to keep: for this build, earlier builds and other Java versions. */
     private static final int KEPT = 4;
+
+    /** A recording needs room for the archive and for the JVM's intermediate file. */
+    private static final long NEEDED_BYTES = 256L << 20;
+
+    /** A recording of the lowest priority is slow on a busy machine, but one that hangs must not keep the lock. */
+    private static final long RECORDING_TIMEOUT_MINUTES = 20;
 
     private static final String SUFFIX = ".classes";
     private static final String PREPARING = "Preparing this Java for fast starts (once, about a minute)";
@@ -50,7 +58,7 @@ public record ClassArchive(Path file) {
      */
     public static void prepare(Consumer<String> out) {
         missing().ifPresent(archive -> {
-            out.accept(PREPARING);
+            out.accept(archive.announcement());
             try {
                 archive.recordIfMissing();
             } catch (CommandFailure e) {
@@ -85,7 +93,8 @@ public record ClassArchive(Path file) {
 
     private boolean isWritable() {
         try {
-            return Files.isWritable(Files.createDirectories(file.getParent()));
+            Path directory = Files.createDirectories(file.getParent());
+            return Files.isWritable(directory) && directory.toFile().getUsableSpace() >= NEEDED_BYTES;
         } catch (IOException e) {
             return false;
         }
@@ -103,8 +112,14 @@ public record ClassArchive(Path file) {
      * @throws CommandFailure when that leaves no archive
      */
     public void record(Consumer<String> out) {
-        out.accept(PREPARING);
+        out.accept(announcement());
         record(true);
+    }
+
+    private String announcement() {
+        return isBeingRecorded()
+                ? "Waiting for another process that prepares this Java for fast starts; on a busy machine it is slow"
+                : PREPARING;
     }
 
     /** Like {@link #record}, but keeps an archive that exists, or that another process has recorded while this one waited for it. */
@@ -117,6 +132,7 @@ public record ClassArchive(Path file) {
                 FileLock lock = channel.lock()) {
             if (replace || !exists()) {
                 Files.deleteIfExists(file);
+                deleteUnfinished();
                 try (TemporaryDirectory cluster = new TemporaryDirectory("regent-prepare-")) {
                     recordWith(cluster.path());
                 }
@@ -149,7 +165,14 @@ public record ClassArchive(Path file) {
         Path log = file.resolveSibling("prepare.log");
         Process process = Processes.startBound(command, log);
         try (CleanUp cleanUp = new CleanUp("prepare-cleanup", process::destroy)) {
-            process.onExit().join();
+            process.onExit()
+                    .completeOnTimeout(process, RECORDING_TIMEOUT_MINUTES, TimeUnit.MINUTES)
+                    .join();
+            if (process.isAlive()) {
+                process.destroyForcibly();
+                throw new CommandFailure(
+                        "the recording did not end within " + RECORDING_TIMEOUT_MINUTES + " minutes; see " + log);
+            }
         }
         if (Files.exists(recorded)) {
             Files.move(recorded, file, StandardCopyOption.ATOMIC_MOVE);
@@ -158,10 +181,19 @@ public record ClassArchive(Path file) {
         }
     }
 
+    /** Deletes what interrupted recordings have left. */
+    private void deleteUnfinished() throws IOException {
+        try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(file.getParent(), "*" + SUFFIX + ".*")) {
+            for (Path each : unfinished) {
+                Files.deleteIfExists(each);
+            }
+        }
+    }
+
     private void deleteOldest() throws IOException {
         List<Path> oldestFirst;
         try (Stream<Path> files = Files.list(file.getParent())) {
-            oldestFirst = files.filter(each -> each.getFileName().toString().contains(SUFFIX))
+            oldestFirst = files.filter(each -> each.getFileName().toString().endsWith(SUFFIX))
                     .sorted(Comparator.comparing(each -> each.toFile().lastModified()))
                     .toList();
         }

@@ -27,7 +27,9 @@ public record LeaderClaims(Replicas kafkaIsr, Replicas doubtful) {
     /** The ISR that Kafka would have beside this state, also if it is the same. It has every replica that a leader has added. */
     public Replicas kafkaIsr(PartitionState state) {
         if (kafkaIsr.isEmpty()) {
-            return Replicas.of(state.lastLeader()).union(state.isr());
+            return state.isr().isEmpty()
+                    ? Replicas.NONE
+                    : Replicas.of(state.lastLeader()).union(state.isr());
         }
         return state.hasLeader() ? kafkaIsr.union(state.isr()) : kafkaIsr;
     }

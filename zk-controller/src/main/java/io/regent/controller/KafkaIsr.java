@@ -19,13 +19,13 @@ import java.util.function.IntPredicate;
  *
  * @param isOnline whether a replica's broker is live and serves it
  * @param continues whether a replica is online or suspected, and its broker has not restarted after a crash in this step
- * @param isRegistered whether a replica's broker is live or suspected
+ * @param mayBeOnline whether a replica is online or its broker is suspected
  * @param hasRestarted whether a replica is doubtful
  */
 record KafkaIsr(
         IntPredicate isOnline,
         IntPredicate continues,
-        IntPredicate isRegistered,
+        IntPredicate mayBeOnline,
         IntPredicate hasRestarted,
         IntPredicate isConfirmed) {
 
@@ -43,7 +43,7 @@ record KafkaIsr(
             return alive.get(0);
         }
         // Under Kafka, a broker that has restarted has outlasted the sessions of those that failed before it.
-        if (isRegistered.test(last) || hasRestarted.test(last)) {
+        if (mayBeOnline.test(last) || hasRestarted.test(last)) {
             return last;
         }
         Replicas successors = isConfirmed.test(last) ? continuing : members.filter(isOnline);

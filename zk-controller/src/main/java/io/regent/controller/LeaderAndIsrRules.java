@@ -71,7 +71,8 @@ final class LeaderAndIsrRules {
     }
 
     private void lead(int leader) {
-        Replicas kafkaIsr = nextKafkaIsr(Replicas.of(leader).union(claims.kafkaIsr(state)));
+        Replicas first = Replicas.of(leader);
+        Replicas kafkaIsr = first.union(nextKafkaIsr(first.union(claims.kafkaIsr(state))));
         if (image.isConfirmed(leader)) {
             kafkaIsr = kafkaIsr.filter(id -> id == leader || !isOnline(id) || isTrusted(id));
         }
@@ -118,7 +119,7 @@ final class LeaderAndIsrRules {
         return new KafkaIsr(
                         this::isOnline,
                         this::continues,
-                        image::isRegistered,
+                        id -> isOnline(id) || image.isSuspected(id),
                         claims.doubtful()::contains,
                         image::isConfirmed)
                 .next(assigned.isEmpty() ? members : assigned);

@@ -121,6 +121,9 @@ final class LogElection {
         if (UncleanElection.isAllowed(image, partition.topic(), settings)) {
             return Optional.empty();
         }
+        if (state.isr().isEmpty()) {
+            return Optional.of("its ISR, which is empty, is repaired");
+        }
         Replicas awaited = members.isEmpty() ? state.isr() : kafkaMembers.isEmpty() ? kafkaIsr : Replicas.NONE;
         return awaited.isEmpty()
                 ? Optional.empty()

@@ -7,6 +7,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,21 +32,20 @@ record QueryResponses(ControllerSettings settings, Term term) {
     }
 
     /**
-     * Ends the waits of comparisons. It also drops the claims of replicas that have been outside an ISR for the whole wait: Kafka's
-     * leader would have removed them by now, since they lag.
+     * Ends the waits of comparisons. It also drops the claims of live replicas that are still outside an ISR: they lag, so Kafka's
+     * leader would have removed them by now. A suspected replica may have the leader's whole log, and Kafka keeps such a one.
      */
     Decision timedOut(ClusterImage now, Event.ComparisonsTimedOut event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         builder.edit().setComparisons(now.comparisons().expiredUpTo(event.tick()));
         if (now.comparisons().lagWaitTick() != builder.edit().comparisons().lagWaitTick()) {
             for (PartitionId partition : now.partitionsWithClaims()) {
-                int leader = now.state(partition).leader();
-                if (now.isLive(leader) && now.isConfirmed(leader)) {
-                    builder.edit()
-                            .setClaims(
-                                    partition,
-                                    new LeaderClaims(
-                                            Replicas.NONE, now.claims(partition).doubtful()));
+                PartitionState state = now.state(partition);
+                if (now.isLive(state.leader()) && now.isConfirmed(state.leader())) {
+                    LeaderClaims claims = now.claims(partition);
+                    Replicas kept =
+                            claims.kafkaIsr(state).filter(id -> state.isr().contains(id) || now.isSuspected(id));
+                    builder.edit().setClaims(partition, LeaderClaims.of(state, kept, claims.doubtful()));
                 }
             }
         }

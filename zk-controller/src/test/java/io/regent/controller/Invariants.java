@@ -27,7 +27,9 @@ final class Invariants {
         ClusterImage after = decision.image();
         PartitionSet.ofAll(after).forEach(partition -> {
             PartitionState is = after.state(partition);
-            if (is.exists()) {
+            boolean wasFoundEmpty =
+                    is.isr().isEmpty() && is.equals(decision.delta().before().state(partition));
+            if (is.exists() && !wasFoundEmpty) {
                 checkState(partition, is, after.assignment(partition).replicas());
                 PartitionState was = stateBefore(before, after, partition);
                 checkChange(partition, was, is);

@@ -469,9 +469,10 @@ final class Cluster {
         return false;
     }
 
+    /** A leader keeps a follower that has its whole log, also one that does not fetch. */
     private void dropLaggingFollowers(Choices choices) {
         leader().ifPresent(leader -> {
-            Replicas isr = state().isr().filter(id -> id == leader.id || hasCaughtUp(node(id)));
+            Replicas isr = state().isr().filter(id -> node(id).log == leader.log);
             if (!isr.equals(state().isr()) && controller.alterIsr(leader, isr)) {
                 settle(choices);
             }

@@ -64,6 +64,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     /** Confined to the loop's thread. */
     private long jobCount = 1;
 
+    private final long maxWaitNs;
     private Thread thread;
     private final Thread standIn;
     private volatile boolean standInSleeps;
@@ -97,7 +98,13 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
 
     /** @param threads must get its threads from {@link Threads} */
     public ServingLoop(ThreadFactory threads, ThreadFactory standIns, IoHandlerFactory io) {
+        this(threads, standIns, io, MAX_WAIT_NS);
+    }
+
+    /** @param maxWaitNs a job that has waited this long runs elsewhere */
+    ServingLoop(ThreadFactory threads, ThreadFactory standIns, IoHandlerFactory io, long maxWaitNs) {
         super(null, threads, io);
+        this.maxWaitNs = maxWaitNs;
         this.standIn = standIns.newThread(this::watch);
     }
 
@@ -183,7 +190,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     }
 
     private boolean runsHere(Queued queued, long nowNs) {
-        return takesJobs() && nowNs - queued.sinceNs() < MAX_WAIT_NS;
+        return takesJobs() && nowNs - queued.sinceNs() < maxWaitNs;
     }
 
     private void flush() {

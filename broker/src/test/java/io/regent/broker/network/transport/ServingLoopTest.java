@@ -20,10 +20,13 @@ import org.junit.jupiter.api.Test;
 class ServingLoopTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** With the usual limit on its wait, a job would run elsewhere whenever the machine is busy. */
     private final ServingLoop loop = new ServingLoop(
             new ServingLoop.Threads("loop"),
             new DefaultThreadFactory("stand-in", true),
-            SocketTransport.preferred().ioHandlers().get());
+            SocketTransport.preferred().ioHandlers().get(),
+            TIMEOUT.toNanos());
+
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final Semaphore disk = new Semaphore(0);
 

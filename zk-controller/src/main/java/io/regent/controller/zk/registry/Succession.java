@@ -109,27 +109,37 @@ final class Succession {
         Optional<Znode> latest = others.latest();
         if (latest.isEmpty()) {
             return isStarting && isBroker() && awaited != Awaited.NOTHING
-                    ? afterSession(handle, self.id())
+                    ? afterRegistration(handle, self.id())
                     : CompletableFuture.completedFuture(FREE);
         }
         Znode other = latest.get();
         if ((isStarting || other.czxid() < ownEpoch) && isDead(others.withLocks(other))) {
-            return isBroker() && others.registration().isPresent()
-                    ? NextController.read(handle, self.id()).thenApply(next -> afterDeath(next, other))
+            if (isBroker() && others.registration().isPresent()) {
+                return NextController.read(handle, self.id()).thenApply(next -> afterDeath(next, other));
+            }
+            return isBroker() && isStarting
+                    ? afterRegistration(handle, self.id())
                     : CompletableFuture.completedFuture(replace(other));
         }
         if (!isStarting) {
             return CompletableFuture.completedFuture(awaitUnknown(self.id(), other));
         }
         // A registration that is removed while this process waits may be that of a live broker, which creates it again.
-        boolean wasRemoved = others.registration().isEmpty() && awaited == Awaited.NOTHING;
+        boolean wasRemoved =
+                others.registration().isEmpty() && (awaited == Awaited.NOTHING || awaited == Awaited.CONTROLLER);
         return evidence.anotherProcessListensAt(endpoints(self, others))
-                .thenApplyAsync(
+                .thenComposeAsync(
                         isAlive -> {
                             if (isAlive) {
-                                return taken(self.id(), other, "another process accepts connections at its address");
+                                return CompletableFuture.completedFuture(
+                                        taken(self.id(), other, "another process accepts connections at its address"));
                             }
-                            return wasRemoved ? FREE : awaitUnknown(self.id(), other);
+                            if (!wasRemoved) {
+                                return CompletableFuture.completedFuture(awaitUnknown(self.id(), other));
+                            }
+                            return isBroker()
+                                    ? afterRegistration(handle, self.id())
+                                    : CompletableFuture.completedFuture(FREE);
                         },
                         thread);
     }
@@ -213,7 +223,7 @@ final class Succession {
                 + ". Give each node its own broker.id and advertised.listeners. " + other.path() + " holds " + data);
     }
 
-    private CompletableFuture<Verdict> afterSession(ZkHandle handle, int brokerId) {
+    private CompletableFuture<Verdict> afterRegistration(ZkHandle handle, int brokerId) {
         return NextController.read(handle, brokerId).thenCompose(next -> {
             if (next.noticesRestart() || !next.hasOtherBrokers()) {
                 return CompletableFuture.completedFuture(FREE);
@@ -230,7 +240,7 @@ final class Succession {
         }
         if (begin(Awaited.CONTROLLER)) {
             LOG.info(
-                    "The ZooKeeper session of the earlier process has ended. This broker waits up to {} ms until a"
+                    "The registration of the earlier process is gone. This broker waits up to {} ms until a"
                             + " controller has noticed that, and has taken away its roles in {} partitions.",
                     sessionExpiryMs,
                     remaining.size());

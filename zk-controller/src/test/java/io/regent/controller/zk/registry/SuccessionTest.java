@@ -194,6 +194,21 @@ class SuccessionTest {
         assertThat(startBroker(GivenProcess.on(machine), FOREVER_MS).epoch()).isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"here", "elsewhere"})
+    void besideAKafkaBrokerARestartWaitsWhileItsRemovedRegistrationIsStillInAnIsr(String machine) throws Exception {
+        registerKafkaBroker();
+        zk.createTopic("orders", "[2,1]", 2, "[2,1]");
+        leaveRegistration();
+        zk.delete(PATH);
+        Node restarted = startBroker(GivenProcess.on(machine), FOREVER_MS);
+        restarted.assertWaits();
+
+        setState(2, "[2]");
+
+        assertThat(restarted.epoch()).isPositive();
+    }
+
     @Test
     void besideAKafkaBrokerARestartWaitsForTheOldSessionWithoutALimit() throws Exception {
         registerKafkaBroker();

@@ -5,8 +5,10 @@ import static io.regent.view.ServedCluster.BROKERS;
 import static io.regent.view.ServedCluster.columns;
 import static io.regent.view.ServedCluster.fields;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +21,20 @@ import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicRoutesTest {
+    private static final List<String> ROUTES = List.of(
+            "/cluster",
+            "/cluster/topics",
+            "/cluster/topic?name=topic-7",
+            "/cluster/groups",
+            "/cluster/group?id=group-7",
+            "/cluster/disks",
+            "/metrics");
     private static final TopicPartition FIRST = new TopicPartition("orders", 0);
     private static final String[] SIZES = {"name", "bytes", "bytesOnDisk", "records"};
 
@@ -196,7 +207,36 @@ class TopicRoutesTest {
     }
 
     @Test
+    void everyRouteRespondsWith200000PartitionsAnd1000Groups() {
+        serveLargeCluster();
+
+        for (String path : ROUTES) {
+            await(path)
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> served.get(path).statusCode() == 200);
+        }
+    }
+
+    @Tag("long")
+    @Test
     void everyRouteRespondsWithinASecondWith200000PartitionsAnd1000Groups() throws Exception {
+        serveLargeCluster();
+
+        for (String path : ROUTES) {
+            // The median, since the machine may be busy with other tests.
+            long[] durationsMs = new long[3];
+            for (int i = 0; i < durationsMs.length; i++) {
+                long startNs = System.nanoTime();
+                assertThat(served.get(path).statusCode()).as(path).isEqualTo(200);
+                durationsMs[i] = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            }
+            System.out.println(path + " took " + Arrays.toString(durationsMs) + " ms");
+            Arrays.sort(durationsMs);
+            assertThat(durationsMs[1]).as(path).isLessThan(1_000);
+        }
+    }
+
+    private void serveLargeCluster() {
         served.addTopic(FakeBrokers.OFFSETS, 50);
         for (int number = 0; number < 2_000; number++) {
             String topic = "topic-" + number;
@@ -214,25 +254,5 @@ class TopicRoutesTest {
         served.awaitJson(
                 "/cluster/topics",
                 topics -> assertThat(topics.at("/rows/0/bytesOnDisk").asLong()).isEqualTo(3_150));
-
-        for (String path : List.of(
-                "/cluster",
-                "/cluster/topics",
-                "/cluster/topic?name=topic-7",
-                "/cluster/groups",
-                "/cluster/group?id=group-7",
-                "/cluster/disks",
-                "/metrics")) {
-            // The median, since the machine may be busy with other tests.
-            long[] durationsMs = new long[3];
-            for (int i = 0; i < durationsMs.length; i++) {
-                long startNs = System.nanoTime();
-                assertThat(served.get(path).statusCode()).as(path).isEqualTo(200);
-                durationsMs[i] = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-            }
-            System.out.println(path + " took " + Arrays.toString(durationsMs) + " ms");
-            Arrays.sort(durationsMs);
-            assertThat(durationsMs[1]).as(path).isLessThan(1_000);
-        }
     }
 }

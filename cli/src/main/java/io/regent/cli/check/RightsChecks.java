@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -63,7 +64,7 @@ final class RightsChecks {
 
     private static Finding missing(
             Right right, SortedMap<Integer, SortedSet<String>> topicsByBroker, Optional<String> principal) {
-        SortedSet<String> topics = new TreeSet<>();
+        NavigableSet<String> topics = new TreeSet<>();
         topicsByBroker.values().forEach(topics::addAll);
         return Findings.ofNodes(
                 "right-missing",

@@ -43,11 +43,7 @@ class AcknowledgedRecordsOnKafkaIT {
                 new MixedLauncher().kafka("kafka-3.9", 1, 2, 3));
         cluster.restore();
         // A single Regent node notices a pause by heartbeats only.
-        controller = new ControllerNode(
-                cluster,
-                directory,
-                "regent.failure.heartbeat.timeout.ms=2000",
-                "regent.leader.recovery.timeout.ms=5000");
+        controller = new ControllerNode(cluster, directory, "regent.failure.heartbeat.timeout.ms=2000");
         controller.start();
     }
 

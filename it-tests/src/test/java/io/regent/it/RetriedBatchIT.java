@@ -15,25 +15,30 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.requests.ElectLeadersRequest;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A batch of an earlier leader epoch that is committed by its retry outlives a log that ends in a later epoch. */
 @Tag("thorough")
 class RetriedBatchIT {
-    /** The pauses only stretch moments, so they must not be noticed. */
+    /** The pauses only stretch moments, so they must not be noticed. No leader comes from the timeout, so the logs are compared. */
     private static final Map<String, String> SETTINGS = Map.of(
             "regent.failure.silence.timeout.ms", "0",
             "zookeeper.session.timeout.ms", "12000",
             "auto.leader.rebalance.enable", "false",
-            "regent.leader.recovery.timeout.ms", "3000");
+            "regent.leader.recovery.timeout.ms", "600000");
 
     @AutoClose
     private ItCluster cluster;
 
+    @BeforeEach
+    void startCluster() throws Exception {
+        cluster = ItCluster.start(3, SETTINGS);
+    }
+
     @Test
     void aPauseTwoKillsAndARetriedBatchLoseNothing() throws Exception {
-        cluster = ItCluster.start(3, SETTINGS);
         List<Integer> brokers = cluster.controllerFirst();
         int leader = brokers.get(1);
         int other = brokers.get(2);

@@ -22,23 +22,28 @@ class SearchTest {
     private static final String KINDS = System.getProperty("search.kinds", "");
 
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withTwoReplicas")
+    @MethodSource("withTwoReplicasAndCleanElections")
     void noHistoryOfTwoReplicasIsWorseThanKafkas(Setup setup) {
         assertFindsNothing(setup);
     }
 
     @Tag("thorough")
     @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withThreeReplicas")
-    void noHistoryOfThreeReplicasIsWorseThanKafkas(Setup setup) {
+    @MethodSource("withThreeReplicasOrUncleanElections")
+    void noHistoryOfThreeReplicasOrUncleanElectionsIsWorseThanKafkas(Setup setup) {
+        assertFindsNothing(setup);
+    }
+
+    @Tag("long")
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("withFourNodes")
+    void noHistoryOfFourNodesIsWorseThanKafkas(Setup setup) {
         assertFindsNothing(setup);
     }
 
     @Test
     void someSetupIsSearched() {
-        assertThat(Stream.concat(withTwoReplicas(), withThreeReplicas()))
-                .as("the setups that match \"%s\"", SETUPS)
-                .isNotEmpty();
+        assertThat(chosen()).as("the setups that match \"%s\"", SETUPS).isNotEmpty();
     }
 
     private static void assertFindsNothing(Setup setup) {
@@ -56,15 +61,20 @@ class SearchTest {
                 : Stream.of(KINDS.split(",")).map(Step.Kind::valueOf).collect(Collectors.toSet());
     }
 
-    static Stream<Setup> withTwoReplicas() {
-        return chosenOf(Setups.withTwoReplicas());
+    static Stream<Setup> withTwoReplicasAndCleanElections() {
+        return chosen().filter(setup -> setup.replicaCount() == 2 && !setup.unclean());
     }
 
-    static Stream<Setup> withThreeReplicas() {
-        return chosenOf(Setups.withThreeReplicas());
+    static Stream<Setup> withThreeReplicasOrUncleanElections() {
+        return chosen().filter(setup -> setup.nodes().size() < 4 && (setup.replicaCount() == 3 || setup.unclean()));
     }
 
-    private static Stream<Setup> chosenOf(List<Setup> setups) {
-        return setups.stream().filter(setup -> SETUPS.matcher(setup.toString()).find());
+    static Stream<Setup> withFourNodes() {
+        return chosen().filter(setup -> setup.nodes().size() == 4);
+    }
+
+    private static Stream<Setup> chosen() {
+        return Stream.concat(Setups.withTwoReplicas().stream(), Setups.withThreeReplicas().stream())
+                .filter(setup -> SETUPS.matcher(setup.toString()).find());
     }
 }

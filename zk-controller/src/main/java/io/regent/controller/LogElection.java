@@ -152,6 +152,10 @@ final class LogElection {
     }
 
     private void warnOfUnseen(int winner, Replicas unseen) {
+        if (unseen.contains(winner)) {
+            builder.warnOfPartition("Elected broker " + winner + " as the leader of partition " + partition
+                    + " although it has not reported its log. Records that it lacks are lost.");
+        }
         if (!unseen.without(winner).isEmpty()) {
             builder.warnOfPartition("Elected broker " + winner + " as the leader of partition " + partition
                     + " without the logs of the replicas " + unseen.without(winner)

@@ -31,7 +31,8 @@ final class Misconfiguration {
 
     /** A random mistake about this node, or about a broker if it needs one. */
     Made choose(SimNode node) {
-        Mistake mistake = Mistake.values()[world.clock().chance(Mistake.values().length)];
+        List<Mistake> all = List.of(Mistake.values());
+        Mistake mistake = all.get(world.clock().chance(all.size()));
         if (mistake.disablesBroker() && !node.role().isBroker()) {
             List<Integer> brokers = List.copyOf(world.brokerIds());
             return new Made(mistake, world.nodes().get(brokers.get(world.clock().chance(brokers.size()))));

@@ -171,7 +171,7 @@ class HealingTest {
                         .allSatisfy(partition -> assertThat(partition.replicas())
                                 .extracting(Node::id)
                                 .isEqualTo(ASSIGNMENT.get(partition.partition()))));
-        assertThat(report().dead()).isEmpty();
+        await().atMost(TIMEOUT).until(() -> report().dead().isEmpty());
     }
 
     @Test

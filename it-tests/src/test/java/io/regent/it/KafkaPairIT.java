@@ -4,7 +4,6 @@ import static io.regent.it.FailureSequences.RECORDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.Signal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,9 +53,10 @@ class KafkaPairIT {
         }
         cluster.awaitIsr(topic, 2);
         long registered = Math.max(cluster.brokerEpochOf(1), cluster.brokerEpochOf(2));
-        cluster.local().signal(NodeName.ZOOKEEPER, Signal.STOP);
-        Thread.sleep(SESSION.multipliedBy(3).dividedBy(2));
-        cluster.local().signal(NodeName.ZOOKEEPER, Signal.CONT);
+        List<Integer> brokers = List.of(1, 2);
+        brokers.forEach(broker -> cluster.signal(broker, Signal.STOP));
+        brokers.forEach(cluster::awaitUnregistered);
+        brokers.forEach(broker -> cluster.signal(broker, Signal.CONT));
         await("new registrations")
                 .atMost(ItCluster.TIMEOUT)
                 .ignoreExceptions()

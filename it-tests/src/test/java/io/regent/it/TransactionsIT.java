@@ -79,8 +79,10 @@ class TransactionsIT {
         Map<String, String> settings = new HashMap<>(SETTINGS);
         settings.put("transaction.state.log.num.partitions", "1");
         settings.put("transaction.state.log.min.isr", "1");
-        MixedLauncher launcher = new MixedLauncher().kafka("kafka-3.9", 1, 2);
-        try (MixedCluster cluster = MixedCluster.startWithController(1, 2, launcher, settings)) {
+        // Broker 3 stays the controller. A Kafka coordinator that becomes the controller as it starts may load its
+        // transactions before it has metadata, and then drops their markers.
+        MixedLauncher launcher = new MixedLauncher().kafka("kafka-3.9", 1, 2, 3);
+        try (MixedCluster cluster = MixedCluster.startWithController(3, 3, launcher, settings)) {
             ItCluster nodes = cluster.nodes();
             nodes.create(ItCluster.placed("__transaction_state", List.of(List.of(1)))
                     .configs(Map.of("cleanup.policy", "compact")));

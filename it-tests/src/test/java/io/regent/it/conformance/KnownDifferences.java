@@ -1,11 +1,14 @@
 package io.regent.it.conformance;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Range;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +20,8 @@ import java.util.stream.Stream;
 public final class KnownDifferences {
     private static final Pattern QUOTED = Pattern.compile("`([^`]*)`");
 
+    private static final Pattern RANGE = Pattern.compile("(\\d+)\\.\\.(\\d+)");
+
     /** Where, field, Kafka, Regent and the reason. */
     private static final int COLUMNS = 5;
 
@@ -25,13 +30,13 @@ public final class KnownDifferences {
 
     private static final Pattern ANY = glob("*");
 
-    private record Row(String text, Pattern where, Pattern field, Pattern kafka, Pattern regent) {
+    private record Row(String text, Pattern where, Pattern field, Pattern kafka, Predicate<String> regent) {
         boolean explains(Difference difference) {
             return !difference.field().equals(Difference.FAILURE)
                     && where.matcher(difference.where()).matches()
                     && field.matcher(difference.field()).matches()
                     && kafka.matcher(difference.kafka()).matches()
-                    && regent.matcher(difference.regent()).matches();
+                    && regent.test(difference.regent());
         }
 
         boolean isPinned() {
@@ -54,7 +59,7 @@ public final class KnownDifferences {
                     throw new IllegalArgumentException("this row accepts every value of Regent's: " + line);
                 }
                 Pattern accepted = regent.equals(PINNED) ? ANY : anyOf(regent);
-                rows.add(new Row(line, anyOf(cells.get(0)), anyOf(cells.get(1)), anyOf(cells.get(2)), accepted));
+                rows.add(new Row(line, anyOf(cells.get(0)), anyOf(cells.get(1)), anyOf(cells.get(2)), accepted.asMatchPredicate()));
             }
         }
         if (rows.stream().anyMatch(Row::isPinned)) {
@@ -69,9 +74,22 @@ public final class KnownDifferences {
                 where = line.substring(2);
             } else if (!line.isBlank() && !line.startsWith("#")) {
                 List<String> parts = Splitter.on('|').limit(2).trimResults().splitToList(line);
-                pins.add(new Row(where + " | " + line, glob(where), glob(parts.get(0)), ANY, glob(parts.get(1))));
+                pins.add(new Row(where + " | " + line, glob(where), glob(parts.get(0)), ANY, pinnedValue(parts.get(1))));
+                if (RANGE.matcher(parts.get(1)).matches()) {
+                    // Such a counter may happen to be equal to Kafka's.
+                    needed.add(pins.getLast());
+                }
             }
         }
+    }
+
+    private static Predicate<String> pinnedValue(String text) {
+        Matcher range = RANGE.matcher(text);
+        if (!range.matches()) {
+            return glob(text).asMatchPredicate();
+        }
+        Range<Long> counts = Range.closed(Long.valueOf(range.group(1)), Long.valueOf(range.group(2)));
+        return value -> value.matches("\\d+") && counts.contains(Long.valueOf(value));
     }
 
     private static Pattern anyOf(String cell) {

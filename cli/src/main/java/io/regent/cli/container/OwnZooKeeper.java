@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.zookeeper.server.DatadirCleanupManager;
+import org.apache.zookeeper.util.ServiceUtils;
 
 /** The ZooKeeper server of a container, in the broker's JVM: so the container needs no supervisor, and one heap. */
 final class OwnZooKeeper implements AutoCloseable {
@@ -20,6 +21,7 @@ final class OwnZooKeeper implements AutoCloseable {
     private static final int PURGE_INTERVAL_HOURS = 1;
 
     private final InProcessServer server;
+    private volatile boolean hasFailed;
 
     /**
      * @param address port 0 for any
@@ -45,7 +47,10 @@ final class OwnZooKeeper implements AutoCloseable {
             File data = Files.createDirectories(place.data()).toFile();
             InProcessServer server = InProcessServer.start(place.address(), place.data(), TICK_MS, Map.of());
             new DatadirCleanupManager(data, data, KEPT_SNAPSHOTS, PURGE_INTERVAL_HOURS).start();
-            return new OwnZooKeeper(server);
+            OwnZooKeeper started = new OwnZooKeeper(server);
+            // After a failed snapshot ZooKeeper would end the JVM with an exit code of its own.
+            ServiceUtils.setSystemExitProcedure(code -> started.hasFailed = true);
+            return started;
         } catch (BindException e) {
             throw new CommandFailure(
                     "ZooKeeper cannot listen on port " + place.address().getPort() + " (REGENT_ZOOKEEPER_PORT): "
@@ -64,7 +69,7 @@ final class OwnZooKeeper implements AutoCloseable {
     }
 
     boolean isRunning() {
-        return server.isRunning();
+        return !hasFailed && server.isRunning();
     }
 
     @Override

@@ -182,10 +182,15 @@ public final class Handshake extends ChannelDuplexHandler {
             if (tls.isSuccess()) {
                 peerResponded();
                 beginLogin();
-            } else if (tls.cause() instanceof SSLException failure) {
+            } else if (tls.cause() instanceof SSLException failure && !isFailedWrite(failure)) {
                 reject(Cause.TLS, failure);
             }
         }
+    }
+
+    /** Netty reports a reset during a write as an error of TLS. It is no rejection: a dying process resets what its kernel has accepted. */
+    private static boolean isFailedWrite(SSLException failure) {
+        return failure.getCause() instanceof IOException cause && !(cause instanceof SSLException);
     }
 
     private void beginLogin() {

@@ -59,7 +59,12 @@ public final class KnownDifferences {
                     throw new IllegalArgumentException("this row accepts every value of Regent's: " + line);
                 }
                 Pattern accepted = regent.equals(PINNED) ? ANY : anyOf(regent);
-                rows.add(new Row(line, anyOf(cells.get(0)), anyOf(cells.get(1)), anyOf(cells.get(2)), accepted.asMatchPredicate()));
+                rows.add(new Row(
+                        line,
+                        anyOf(cells.get(0)),
+                        anyOf(cells.get(1)),
+                        anyOf(cells.get(2)),
+                        accepted.asMatchPredicate()));
             }
         }
         if (rows.stream().anyMatch(Row::isPinned)) {
@@ -74,7 +79,8 @@ public final class KnownDifferences {
                 where = line.substring(2);
             } else if (!line.isBlank() && !line.startsWith("#")) {
                 List<String> parts = Splitter.on('|').limit(2).trimResults().splitToList(line);
-                pins.add(new Row(where + " | " + line, glob(where), glob(parts.get(0)), ANY, pinnedValue(parts.get(1))));
+                pins.add(
+                        new Row(where + " | " + line, glob(where), glob(parts.get(0)), ANY, pinnedValue(parts.get(1))));
                 if (RANGE.matcher(parts.get(1)).matches()) {
                     // Such a counter may happen to be equal to Kafka's.
                     needed.add(pins.getLast());

@@ -153,7 +153,7 @@ final class DamagedLogs {
         waitsAreEndedUntilMs = nowMs() + RecordChecks.UNSEEN_MS;
     }
 
-    /** A broker has not told the controller where its log ends, or in which epoch. */
+    /** A broker has not reported to the controller where its log ends, or in which epoch. */
     void queryWasRefused(PartitionId partition) {
         of(partition).queryRefusedMs = nowMs();
     }

@@ -139,7 +139,7 @@ final class SimBroker {
                 : end.map(known -> known.offset() == 0 ? known : new LogEnd(LogEnd.EPOCH_NOT_REPORTED, known.offset()));
     }
 
-    /** What the controller is told of the static {@code min.insync.replicas}. */
+    /** What the broker reports as its static {@code min.insync.replicas}. */
     int describeMinIsr() {
         if (node.denies(Mistake.NO_DESCRIBE_CONFIGS)) {
             world.counters().reach(Situation.QUERY_DENIED);

@@ -18,7 +18,6 @@ import io.regent.controller.zk.client.ZkFixture;
 import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.metadata.BrokerRegistration;
-import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BrokerZnode;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +62,7 @@ record TestNode(
         return controller.submit(ask).get(10, TimeUnit.SECONDS);
     }
 
-    /** Creates a topic whose id follows from its name. */
+    /** Creates a topic with a new id, by which the controller tells it from an earlier topic of the same name. */
     ControllerResponse.CreatedTopic createTopic(String name, int partitions, int replicas) throws Exception {
         ControllerRequests.NewTopic topic = new ControllerRequests.NewTopic(
                 name,
@@ -72,7 +71,7 @@ record TestNode(
                 new TreeMap<>(),
                 Map.of(),
                 Outcome.OK,
-                new ControllerRequests.RandomValues(new TopicId(1, name.hashCode()), 0));
+                new ControllerRequests.RandomValues(ZkStore.randomTopicId(), 0));
         return ((ControllerResponse.TopicsCreated) ask(new ControllerRequests.CreateTopics(List.of(topic), false)))
                 .topics()
                 .get(0);

@@ -32,7 +32,9 @@ final class NodeArguments {
                 RegentJvm.OPTIONS,
                 "-Dfile.encoding=UTF-8 --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Xlog:cds*=off"
                         // No test measures a takeover, and the warm-up takes a second of each start.
-                        + " -Dregent.no.warm.up=true");
+                        + " -Dregent.no.warm.up=true"
+                        // The classes of an archive are verified once, when it is recorded.
+                        + (USES_ARCHIVES ? "" : " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"));
         // The JVM archives classes of jars only. An IDE may run the tests on directories of classes.
         if (Main.class
                 .getProtectionDomain()

@@ -2,18 +2,27 @@ package io.regent.controller.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs the search. {@code bin/search} sets the system properties that choose other bounds and setups. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class SearchTest {
 
     private static final int FAULTS = Integer.getInteger("search.faults", 2);
@@ -21,24 +30,21 @@ class SearchTest {
     private static final Pattern SETUPS = Pattern.compile(System.getProperty("search.setups", ""));
     private static final String KINDS = System.getProperty("search.kinds", "");
 
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withTwoReplicasAndCleanElections")
-    void noHistoryOfTwoReplicasIsWorseThanKafkas(Setup setup) {
-        assertFindsNothing(setup);
+    @Test
+    void noHistoryOfTwoReplicasIsWorseThanKafkas() throws Exception {
+        assertFindsNothing(setup -> setup.replicaCount() == 2 && !setup.unclean());
     }
 
     @Tag("thorough")
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withThreeReplicasOrUncleanElections")
-    void noHistoryOfThreeReplicasOrUncleanElectionsIsWorseThanKafkas(Setup setup) {
-        assertFindsNothing(setup);
+    @Test
+    void noHistoryOfThreeReplicasOrUncleanElectionsIsWorseThanKafkas() throws Exception {
+        assertFindsNothing(setup -> setup.nodes().size() < 4 && (setup.replicaCount() == 3 || setup.unclean()));
     }
 
     @Tag("long")
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("withFourNodes")
-    void noHistoryOfFourNodesIsWorseThanKafkas(Setup setup) {
-        assertFindsNothing(setup);
+    @Test
+    void noHistoryOfFourNodesIsWorseThanKafkas() throws Exception {
+        assertFindsNothing(setup -> setup.nodes().size() == 4);
     }
 
     @Test
@@ -46,31 +52,33 @@ class SearchTest {
         assertThat(chosen()).as("the setups that match \"%s\"", SETUPS).isNotEmpty();
     }
 
-    private static void assertFindsNothing(Setup setup) {
+    /** Searches one setup on each core at a time. */
+    private static void assertFindsNothing(Predicate<Setup> group) throws InterruptedException, ExecutionException {
+        List<Search.Violation> shortest = new ArrayList<>();
+        try (ExecutorService cores =
+                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
+            List<Callable<Optional<Search.Violation>>> searches = chosen().filter(group)
+                    .<Callable<Optional<Search.Violation>>>map(setup -> () -> shortestViolation(setup))
+                    .toList();
+            for (Future<Optional<Search.Violation>> result : cores.invokeAll(searches)) {
+                result.get().ifPresent(shortest::add);
+            }
+        }
+        assertThat(shortest).as("the shortest violation of each setup").isEmpty();
+    }
+
+    private static Optional<Search.Violation> shortestViolation(Setup setup) {
         Search search = new Search(setup, new Search.Bounds(FAULTS, RECORDS, kinds()));
         List<Search.Violation> violations = search.run();
-        System.out.printf("%d faults, %s: %d states%n", FAULTS, setup, search.states());
-        assertThat(violations.stream().findFirst())
-                .as("the shortest of %d violations", violations.size())
-                .isEmpty();
+        System.out.printf(
+                "%d faults, %s: %d states, %d violations%n", FAULTS, setup, search.states(), violations.size());
+        return violations.stream().findFirst();
     }
 
     private static Set<Step.Kind> kinds() {
         return KINDS.isEmpty()
                 ? EnumSet.allOf(Step.Kind.class)
                 : Stream.of(KINDS.split(",")).map(Step.Kind::valueOf).collect(Collectors.toSet());
-    }
-
-    static Stream<Setup> withTwoReplicasAndCleanElections() {
-        return chosen().filter(setup -> setup.replicaCount() == 2 && !setup.unclean());
-    }
-
-    static Stream<Setup> withThreeReplicasOrUncleanElections() {
-        return chosen().filter(setup -> setup.nodes().size() < 4 && (setup.replicaCount() == 3 || setup.unclean()));
-    }
-
-    static Stream<Setup> withFourNodes() {
-        return chosen().filter(setup -> setup.nodes().size() == 4);
     }
 
     private static Stream<Setup> chosen() {

@@ -426,7 +426,7 @@ final class Cluster {
         }
     }
 
-    private void fetchAll(Choices choices) {
+    void fetchAll(Choices choices) {
         if (nodes.stream().anyMatch(node -> follows(node) && !hasCaughtUp(node))) {
             nodes.forEach(this::fetch);
             settle(choices);

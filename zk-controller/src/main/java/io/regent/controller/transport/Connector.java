@@ -7,7 +7,10 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.nio.channels.ClosedChannelException;
@@ -39,6 +42,7 @@ public final class Connector {
     private final HostResolver resolver;
     private final ConnectionSecurity security;
     private final Obstacles obstacles = new Obstacles();
+    private final ChannelGroup open = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private volatile VersionListener versionListener = (brokerId, isBeforeKafka3) -> {};
 
     /** @param listenerName the brokers' listener to connect to: the control plane's, or the inter-broker listener */
@@ -118,7 +122,11 @@ public final class Connector {
         for (Option<?> option : options) {
             option.applyTo(bootstrap);
         }
-        return bootstrap.connect(endpoint.host(), endpoint.port()).addListener(done -> {
+        ChannelFuture connecting = bootstrap.connect(endpoint.host(), endpoint.port());
+        if (connecting.channel().isOpen()) {
+            open.add(connecting.channel());
+        }
+        return connecting.addListener(done -> {
             if (done.isSuccess()) {
                 obstacles.reached(brokerId);
             } else if (!(done.cause() instanceof ClosedChannelException)) {
@@ -127,6 +135,12 @@ public final class Connector {
                         new Obstacle(Obstacle.Cause.UNREACHABLE, done.cause().toString()));
             }
         });
+    }
+
+    /** Closes all connections of the calling event loop. */
+    void closeConnectionsOfThisLoop() {
+        var unused = open.close(
+                channel -> channel.isRegistered() && channel.eventLoop().inEventLoop());
     }
 
     private ChannelHandler secured(int brokerId, Endpoint endpoint, ChannelHandler handler) {

@@ -116,6 +116,11 @@ public final class NettyTransport implements BrokerTransport {
 
     @Override
     public void close() {
+        if (loops.isShuttingDown()) {
+            return;
+        }
+        // Netty leaves the connections of a loop open if its shutdown begins while it runs a task.
+        executeOnEveryLoop(connector::closeConnectionsOfThisLoop);
         var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

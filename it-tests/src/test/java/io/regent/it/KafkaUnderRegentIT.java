@@ -67,7 +67,9 @@ class KafkaUnderRegentIT {
             cluster.startBroker(broker);
         }
         cluster.awaitServing(1, 2, 3);
-        controller = new ControllerNode(cluster, directory);
+        // The controller creates the topic if a client asks it first, and Kafka's brokers reject another number of
+        // partitions.
+        controller = new ControllerNode(cluster, directory, "transaction.state.log.num.partitions=6");
         controller.start();
     }
 

@@ -1,5 +1,11 @@
 package io.regent.testkit;
 
+import static io.regent.testkit.Orders.PATIENCE;
+import static io.regent.testkit.Orders.TOPIC;
+import static io.regent.testkit.Orders.admin;
+import static io.regent.testkit.Orders.awaitInSync;
+import static io.regent.testkit.Orders.describe;
+import static io.regent.testkit.Orders.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,7 +21,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,8 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class RegentClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final String TOPIC = "orders";
     private static final Set<String> THREADS_BEFORE = threads();
 
     @Test
@@ -59,21 +62,6 @@ class RegentClusterTest {
                             .get(10, TimeUnit.SECONDS)
                             .id())
                     .isEqualTo(cluster.controllerId());
-        }
-    }
-
-    @Test
-    void writesGoOnWithoutTheControllerThatWasKilledAndItComesBackInSync() throws Exception {
-        try (RegentCluster cluster = RegentCluster.builder().start();
-                Admin admin = admin(cluster)) {
-            write(cluster);
-
-            int killed = cluster.killController();
-
-            write(cluster);
-            assertThat(cluster.controllerId()).isNotEqualTo(killed);
-            cluster.start(killed);
-            awaitInSync(admin, 3);
         }
     }
 
@@ -131,37 +119,6 @@ class RegentClusterTest {
         assertThat(logged.list)
                 .map(ILoggingEvent::getMessage)
                 .containsOnlyOnce("The controller has moved all leaders away");
-    }
-
-    @Test
-    void aClusterWhoseBrokersAllDiedHasItsRecordsWhenTheyStart() throws Exception {
-        try (RegentCluster cluster = RegentCluster.builder().brokers(2).start()) {
-            write(cluster);
-            cluster.kill(1);
-            cluster.kill(2);
-            assertThatThrownBy(cluster::controllerId)
-                    .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("no broker of the cluster runs");
-
-            cluster.start(1);
-            cluster.start(2);
-
-            assertThat(write(cluster)).isEqualTo(1);
-        }
-    }
-
-    @Test
-    void theBrokerThatDiedLastLeadsAgainThoughTheOtherStaysDown() throws Exception {
-        try (RegentCluster cluster = RegentCluster.builder().brokers(2).start()) {
-            write(cluster);
-            cluster.kill(1);
-            write(cluster);
-            cluster.kill(2);
-
-            cluster.start(2);
-
-            assertThat(write(cluster)).isEqualTo(2);
-        }
     }
 
     @Test
@@ -309,39 +266,6 @@ class RegentClusterTest {
                 .filter(name -> Stream.of("ForkJoinPool.commonPool", "CompletableFuture", "junit-")
                         .noneMatch(name::startsWith))
                 .collect(Collectors.toSet());
-    }
-
-    /** With default settings, a client that asks a hung broker first waits for half a minute. */
-    private static Map<String, Object> client(RegentCluster cluster) {
-        return Map.of("bootstrap.servers", cluster.bootstrapServers(), "request.timeout.ms", "2000");
-    }
-
-    private static Admin admin(RegentCluster cluster) {
-        return Admin.create(client(cluster));
-    }
-
-    /** Writes a record to all replicas. Returns its offset. */
-    private static long write(RegentCluster cluster) throws Exception {
-        try (KafkaProducer<String, String> producer =
-                new KafkaProducer<>(client(cluster), new StringSerializer(), new StringSerializer())) {
-            return producer.send(new ProducerRecord<>(TOPIC, 0, "key", "value"))
-                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                    .offset();
-        }
-    }
-
-    private static void awaitInSync(Admin admin, int replicas) {
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(() -> describe(admin).partitions().stream()
-                        .allMatch(partition -> partition.isr().size() == replicas));
-    }
-
-    private static TopicDescription describe(Admin admin) throws Exception {
-        return admin.describeTopics(List.of(TOPIC))
-                .allTopicNames()
-                .get(10, TimeUnit.SECONDS)
-                .get(TOPIC);
     }
 
     private static List<Integer> ids(List<Node> nodes) {

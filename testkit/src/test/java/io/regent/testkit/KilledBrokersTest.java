@@ -1,0 +1,60 @@
+package io.regent.testkit;
+
+import static io.regent.testkit.Orders.admin;
+import static io.regent.testkit.Orders.awaitInSync;
+import static io.regent.testkit.Orders.write;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Test;
+
+/** Brokers of a {@link RegentCluster} that were killed start again on their logs. */
+class KilledBrokersTest {
+
+    @Test
+    void writesGoOnWithoutTheControllerThatWasKilledAndItComesBackInSync() throws Exception {
+        try (RegentCluster cluster = RegentCluster.builder().start();
+                Admin admin = admin(cluster)) {
+            write(cluster);
+
+            int killed = cluster.killController();
+
+            write(cluster);
+            assertThat(cluster.controllerId()).isNotEqualTo(killed);
+            cluster.start(killed);
+            awaitInSync(admin, 3);
+        }
+    }
+
+    @Test
+    void aClusterWhoseBrokersAllDiedHasItsRecordsWhenTheyStart() throws Exception {
+        try (RegentCluster cluster = RegentCluster.builder().brokers(2).start()) {
+            write(cluster);
+            cluster.kill(1);
+            cluster.kill(2);
+            assertThatThrownBy(cluster::controllerId)
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("no broker of the cluster runs");
+
+            cluster.start(1);
+            cluster.start(2);
+
+            assertThat(write(cluster)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void theBrokerThatDiedLastLeadsAgainThoughTheOtherStaysDown() throws Exception {
+        try (RegentCluster cluster = RegentCluster.builder().brokers(2).start()) {
+            write(cluster);
+            cluster.kill(1);
+            write(cluster);
+            cluster.kill(2);
+
+            cluster.start(2);
+
+            assertThat(write(cluster)).isEqualTo(2);
+        }
+    }
+}

@@ -102,7 +102,9 @@ class KafkaModelIT {
     @MethodSource("histories")
     void kafkaDoesWhatItsModelPredicts(List<String> history) throws Exception {
         topic = new NumberedTopic(
-                cluster, List.of(1, 2), Splitter.on(' ').withKeyValueSeparator('=').split(history.getFirst()));
+                cluster,
+                List.of(1, 2),
+                Splitter.on(' ').withKeyValueSeparator('=').split(history.getFirst()));
         write(1, -1);
         for (String line : history.subList(1, history.size())) {
             System.out.println(line);

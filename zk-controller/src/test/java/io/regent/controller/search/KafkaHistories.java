@@ -97,7 +97,8 @@ final class KafkaHistories {
         Cluster healthy =
                 Choices.outcomes(choices -> new Cluster(setup, choices)).getFirst();
         Traits none = new Traits(Set.of(), false, false, false);
-        Queue<History> open = new ArrayDeque<>(List.of(new History(healthy, List.of(), 0, none, healthy.acknowledged())));
+        Queue<History> open =
+                new ArrayDeque<>(List.of(new History(healthy, List.of(), 0, none, healthy.acknowledged())));
         Set<List<Object>> reached = new HashSet<>();
         Map<List<Object>, History> shortest = new LinkedHashMap<>();
         while (!open.isEmpty()) {

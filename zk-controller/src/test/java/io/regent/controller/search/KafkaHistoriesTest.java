@@ -20,7 +20,8 @@ class KafkaHistoriesTest {
 
     @Test
     void theModelPredictsTheHistoriesThatAreRepeatedOnKafka() throws IOException {
-        String predicted = KafkaHistories.chosen().stream().map(Object::toString).collect(joining("\n"));
+        String predicted =
+                KafkaHistories.chosen().stream().map(Object::toString).collect(joining("\n"));
         if (Boolean.getBoolean("histories.update")) {
             Files.writeString(FILE, predicted);
         }

@@ -25,6 +25,8 @@ class KafkaHistoriesTest {
         if (Boolean.getBoolean("histories.update")) {
             Files.writeString(FILE, predicted);
         }
-        assertThat(FILE).hasContent(predicted);
+        assertThat(FILE)
+                .as("run this test with -Dhistories.update=true, and then KafkaModelIT")
+                .hasContent(predicted);
     }
 }

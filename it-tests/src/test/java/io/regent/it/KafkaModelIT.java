@@ -158,7 +158,7 @@ class KafkaModelIT {
         }
     }
 
-    /** Waits until a running controller has handled the last step and has told all brokers, so that a state without a change counts too. */
+    /** Waits until a running controller has handled the last step and has notified all brokers, even if the state stays the same. */
     private void awaitReactions() {
         soon("the controller's reaction").until(() -> {
             ActiveController controller = zooKeeper.controller();

@@ -30,6 +30,9 @@ class SearchTest {
     private static final Pattern SETUPS = Pattern.compile(System.getProperty("search.setups", ""));
     private static final String KINDS = System.getProperty("search.kinds", "");
 
+    /** Each thread keeps all states of its setup, so the heap limits their number, however many cores there are. */
+    private static final int THREADS = 2;
+
     @Test
     void noHistoryOfTwoReplicasIsWorseThanKafkas() throws Exception {
         assertFindsNothing(setup -> setup.replicaCount() == 2 && !setup.unclean());
@@ -52,15 +55,13 @@ class SearchTest {
         assertThat(chosen()).as("the setups that match \"%s\"", SETUPS).isNotEmpty();
     }
 
-    /** Searches one setup on each core at a time. */
     private static void assertFindsNothing(Predicate<Setup> group) throws InterruptedException, ExecutionException {
         List<Search.Violation> shortest = new ArrayList<>();
-        try (ExecutorService cores =
-                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             List<Callable<Optional<Search.Violation>>> searches = chosen().filter(group)
                     .<Callable<Optional<Search.Violation>>>map(setup -> () -> shortestViolation(setup))
                     .toList();
-            for (Future<Optional<Search.Violation>> result : cores.invokeAll(searches)) {
+            for (Future<Optional<Search.Violation>> result : threads.invokeAll(searches)) {
                 result.get().ifPresent(shortest::add);
             }
         }

@@ -348,6 +348,7 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
+            <runOrder>alphabetical</runOrder>
             <!-- Only inside a longer text does the plugin replace the number of the fork. -->
             <argLine>${test.jvm.tuning} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -369,6 +370,7 @@
           <configuration>
             <!-- Clusters mostly start, or wait for a time-out. -->
             <forkCount>3</forkCount>
+            <runOrder>alphabetical</runOrder>
             <!-- Only inside a longer text does the plugin replace the number of the fork. -->
             <argLine>${test.jvm.tuning} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>

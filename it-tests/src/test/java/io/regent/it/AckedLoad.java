@@ -27,13 +27,19 @@ import org.awaitility.Awaitility;
  */
 final class AckedLoad implements AutoCloseable {
 
-    private static final long PACE_NANOS = 2_000_000;
+    private static final Duration PER_RECORD = Duration.ofMillis(2);
 
-    /** A request for each record would take the cores from the nodes that start meanwhile. */
-    private static final int LINGER_MS = 50;
+    /** The records are sent in bursts. A request for each would take the cores from the nodes that start meanwhile. */
+    private static final int SMALL_BURST = 25;
+
+    private static final int LARGE_BURST = 100;
+
+    /** Long enough to collect a burst. */
+    private static final int LINGER_MS = 5;
 
     private final Map<String, Object> clientSettings;
     private final String topic;
+    private final int burst;
     private final KafkaProducer<String, String> producer;
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     /** The final errors of the producer, by record. */
@@ -44,10 +50,16 @@ final class AckedLoad implements AutoCloseable {
     private volatile boolean stopped;
 
     AckedLoad(String bootstrap, String topic) {
-        this(Map.of("bootstrap.servers", bootstrap), topic);
+        this(Map.of("bootstrap.servers", bootstrap), topic, SMALL_BURST);
     }
 
-    AckedLoad(Map<String, String> clientSettings, String topic) {
+    /** The same records in fewer requests, for a test of minutes that is not about the requests that a fault interrupts. */
+    static AckedLoad inLargeBursts(ItCluster cluster, String topic) {
+        return new AckedLoad(cluster.clientSettings(), topic, LARGE_BURST);
+    }
+
+    private AckedLoad(Map<String, String> clientSettings, String topic, int burst) {
+        this.burst = burst;
         this.clientSettings = Map.copyOf(clientSettings);
         this.topic = topic;
         this.producer = new KafkaProducer<>(
@@ -70,7 +82,9 @@ final class AckedLoad implements AutoCloseable {
                     failures.put(value, error);
                 }
             });
-            LockSupport.parkNanos(PACE_NANOS);
+            if (sent % burst == 0) {
+                LockSupport.parkNanos(PER_RECORD.multipliedBy(burst).toNanos());
+            }
         }
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.regent.cli.node.RegentJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,10 +29,7 @@ class CompareIT {
         NodeArguments.use();
 
         String output = PeerProcess.run(
-                        RegentJvm.command(
-                                List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary),
-                                arguments),
-                        "")
+                        PeerProcess.regentCommand(List.of("-Djava.io.tmpdir=" + temporary), arguments), "")
                 .succeeded();
 
         assertThat(output)
@@ -79,8 +75,8 @@ class CompareIT {
         NodeArguments.use();
 
         String output = PeerProcess.run(
-                        RegentJvm.command(
-                                List.of("-Xmx512m", "-Djava.io.tmpdir=" + temporary),
+                        PeerProcess.regentCommand(
+                                List.of("-Djava.io.tmpdir=" + temporary),
                                 "compare",
                                 "traffic",
                                 "--workload=small-1",

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.NodeStarter;
-import io.regent.cli.node.RegentJvm;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
@@ -86,7 +85,7 @@ final class ControllerNode implements AutoCloseable {
         for (String override : overrides) {
             arguments.addAll(List.of("--override", override));
         }
-        return PeerProcess.run(RegentJvm.command(List.of("-Xmx512m"), arguments.toArray(String[]::new)), "");
+        return PeerProcess.run(PeerProcess.regentCommand(List.of(), arguments.toArray(String[]::new)), "");
     }
 
     /** Starts it, and waits until it is the active controller. */

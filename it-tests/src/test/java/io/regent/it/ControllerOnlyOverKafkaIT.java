@@ -57,7 +57,7 @@ class ControllerOnlyOverKafkaIT {
         try (OperatorSteps operator = new OperatorSteps(cluster)) {
             operator.createTopic();
             operator.create(UNTOUCHED, List.of(List.of(KAFKA, OTHER_KAFKA), List.of(OTHER_KAFKA, KAFKA)));
-            try (AckedLoad load = new AckedLoad(cluster.nodes().bootstrap(), OperatorSteps.TOPIC)) {
+            try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
                 load.awaitMore(200);
                 becomesController();
                 load.awaitMore(100);

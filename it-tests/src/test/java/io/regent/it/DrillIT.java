@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.cli.node.NodeProcess;
 import io.regent.cli.node.ProcessTable;
-import io.regent.cli.node.RegentJvm;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,10 +52,9 @@ class DrillIT {
                 Files.writeString(directory.resolve("secure.drill"), "--secure --pause 1 --expect 60000\nkill\ncut");
         Path json = directory.resolve("figures.json");
         Path html = directory.resolve("report.html");
-        NodeArguments.use();
         String report = PeerProcess.run(
-                        RegentJvm.command(
-                                List.of("-Xmx512m", "-Dregent.no.namespaces=true"),
+                        PeerProcess.regentCommand(
+                                List.of("-Dregent.no.namespaces=true"),
                                 "drill",
                                 "--plan=" + plan,
                                 "--json=" + json,
@@ -82,27 +80,20 @@ class DrillIT {
         assertThat(Double.parseDouble(longestGap.group(1))).isLessThan(LONG_SESSION_MS / 2.0);
     }
 
-    /** How soon writes go on depends on the machine, so any time is expected. */
+    /** Faults share a drill if they need the same kind of cluster. How soon writes go on depends on the machine, so any time is expected. */
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "stop",
-                "restart",
-                "hang",
-                "cut",
-                "cut-zookeeper",
-                "session",
-                "znode",
-                "zookeeper",
-                "reassign",
-                "disk",
-                "power"
-            })
-    void theClusterHealsFromEachFaultAndLosesNothing(String fault) throws Exception {
-        String report = PeerProcess.regent("drill", "--fault", fault, "--pause=1", "--expect=60000");
+    @ValueSource(strings = {"stop restart hang session znode", "cut cut-zookeeper", "zookeeper", "reassign disk"})
+    void theClusterHealsFromEachFaultAndLosesNothing(String faults, @TempDir Path directory) throws Exception {
+        List<String> lines = List.of(faults.split(" "));
+        Path plan = Files.write(directory.resolve("faults.drill"), lines);
 
-        assertThat(report).contains("Nothing acknowledged was lost.").containsPattern("duplicated\\s+0");
+        String report = PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", "--expect=60000");
+
+        assertThat(report)
+                .contains(lines.stream().map(fault -> fault + ": as expected").toList())
+                .contains("Nothing acknowledged was lost.")
+                .containsPattern("duplicated\\s+0");
     }
 
     /** The drill's exit code judges the plan, the broker, the throttles and the rate. */
@@ -136,19 +127,20 @@ class DrillIT {
 
     @Test
     @Tag("thorough")
-    void staggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {
-        Path plan = Files.writeString(directory.resolve("power.drill"), "power --victims 3 --stagger 500 --damaged 1");
+    void singleAndStaggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {
+        Path plan = Files.writeString(
+                directory.resolve("power.drill"), "power --expect 60000\npower --victims 3 --stagger 500 --damaged 1");
 
         assertThat(PeerProcess.regent("drill", "--plan=" + plan, "--pause=1"))
-                .contains("500 ms apart", "tails lost", "Nothing acknowledged was lost.");
+                .contains("500 ms apart", "tails lost", "Nothing acknowledged was lost.")
+                .containsPattern("duplicated\\s+0");
     }
 
     @Test
     @Tag("thorough")
     void recordsThatAllReplicasLoseAreNotBlamedOnTheFailover() throws Exception {
-        NodeArguments.use();
         PeerProcess.Result result = PeerProcess.run(
-                RegentJvm.command(List.of("-Xmx512m"), "drill", "--fault=power", "--victims=3", "--pause=1"), "");
+                PeerProcess.regentCommand(List.of(), "drill", "--fault=power", "--victims=3", "--pause=1"), "");
 
         assertThat(result.output())
                 .contains("no system could keep them. The failover lost none.")
@@ -159,13 +151,8 @@ class DrillIT {
     @Test
     @Tag("thorough")
     void withoutNamespacesProxiesCutABrokerOff() throws Exception {
-        NodeArguments.use();
-        List<String> command = RegentJvm.command(
-                List.of("-Xmx512m", "-Dregent.no.namespaces=true"),
-                "drill",
-                "--fault=cut",
-                "--pause=1",
-                "--expect=60000");
+        List<String> command = PeerProcess.regentCommand(
+                List.of("-Dregent.no.namespaces=true"), "drill", "--fault=cut", "--pause=1", "--expect=60000");
 
         assertThat(PeerProcess.run(command, "").succeeded())
                 .contains("connected by proxies", "leaders moved", "Nothing acknowledged was lost.");
@@ -174,9 +161,8 @@ class DrillIT {
     @Tag("thorough")
     @Test
     void aDrillThatIsKilledLeavesNoProcessAndNoClusterBehind(@TempDir Path directory) throws Exception {
-        NodeArguments.use();
-        List<String> command = RegentJvm.command(
-                List.of("-Xmx512m", "-Djava.io.tmpdir=" + directory), "drill", "--fault=hang", "--pause=0");
+        List<String> command = PeerProcess.regentCommand(
+                List.of("-Djava.io.tmpdir=" + directory), "drill", "--fault=hang", "--pause=0");
         Process drill = new ProcessBuilder(command).redirectErrorStream(true).start();
         List<NodeProcess> nodes;
         try (BufferedReader output = drill.inputReader()) {
@@ -211,8 +197,8 @@ class DrillIT {
     void aDrillThatIsInterruptedLeavesNoTopicInTheUsersCluster() throws Exception {
         try (ItCluster own = ItCluster.start(1, Map.of());
                 Admin admin = own.admin()) {
-            List<String> command = RegentJvm.command(
-                    List.of("-Xmx512m"),
+            List<String> command = PeerProcess.regentCommand(
+                    List.of(),
                     "drill",
                     "--bootstrap=" + own.bootstrap(),
                     "--kill-command=false",

@@ -29,7 +29,7 @@ class KafkaControllerIT {
     void regentBrokersFollowKafkasControllerThroughAClustersLife() throws Exception {
         try (OperatorSteps operator = new OperatorSteps(cluster)) {
             operator.createTopic();
-            try (AckedLoad load = new AckedLoad(cluster.nodes().bootstrap(), OperatorSteps.TOPIC)) {
+            try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
                 load.awaitMore(200);
                 operator.forgeController(REGENT);
                 operator.expandTopic();

@@ -151,7 +151,7 @@ class KafkaVersionsIT {
         boolean kafkaWritesTopicIds = hasTopicId(OperatorSteps.TOPIC);
         checkFindsNoErrorAndChangesNothing();
 
-        try (AckedLoad load = new AckedLoad(cluster.nodes().bootstrap(), OperatorSteps.TOPIC)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
             load.awaitMore(100);
             List<String> leaders = cluster.nodes().leadersOf(OperatorSteps.TOPIC);
             regent.start();
@@ -215,7 +215,7 @@ class KafkaVersionsIT {
 
     /** Kafka's brokers create both topics themselves, by writing to ZooKeeper. */
     private void useNewTopicAndFirstGroup() throws Exception {
-        try (AckedLoad first = new AckedLoad(cluster.nodes().bootstrap(), FIRST_USED)) {
+        try (AckedLoad first = AckedLoad.inLargeBursts(cluster.nodes(), FIRST_USED)) {
             first.awaitMore(50);
             first.stopAndVerify();
         }

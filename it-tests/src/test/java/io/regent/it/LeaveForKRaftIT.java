@@ -71,7 +71,7 @@ class LeaveForKRaftIT {
         cluster.create(new NewTopic(LIVE, 4, (short) 2));
         fill();
         ClusterContents before = ClusterContents.read(cluster.bootstrap(), Set.of(OLD), GROUP);
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), LIVE)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, LIVE)) {
             load.awaitMore(100);
 
             regentController.stop();
@@ -180,7 +180,7 @@ class LeaveForKRaftIT {
     }
 
     private void write(String topic) throws Exception {
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
             load.awaitMore(100);
             load.stopAndVerify();
         }

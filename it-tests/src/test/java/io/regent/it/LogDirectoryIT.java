@@ -45,7 +45,7 @@ class LogDirectoryIT {
     void kafkaAndRegentTakeOverEachOthersLogDirectoryAndLoseNothing() throws Exception {
         cluster.nodes().create(new NewTopic(TOPIC, 3, (short) 1));
         Uuid topicId = topicId();
-        try (AckedLoad load = new AckedLoad(cluster.nodes().bootstrap(), TOPIC)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), TOPIC)) {
             load.awaitMore(500);
             commit(200);
 

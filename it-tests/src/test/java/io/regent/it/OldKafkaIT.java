@@ -32,7 +32,7 @@ class OldKafkaIT {
     void brokersOfKafka30FollowRegentsController() throws Exception {
         try (OperatorSteps operator = new OperatorSteps(cluster)) {
             operator.createTopic();
-            try (AckedLoad load = new AckedLoad(cluster.nodes().bootstrap(), OperatorSteps.TOPIC)) {
+            try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
                 load.awaitMore(200);
                 operator.expandTopic();
                 operator.shutDownAndRestart(KAFKA, load);

@@ -166,7 +166,7 @@ final class OperatorSteps implements AutoCloseable {
     void movePartitionAlong(int... brokers) throws Exception {
         String topic = "moved";
         create(topic, List.of(List.of(brokers[0])));
-        try (AckedLoad load = new AckedLoad(cluster.nodes().clientSettings(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), topic)) {
             load.awaitMore(50);
             for (int i = 1; i < brokers.length; i++) {
                 List<List<Integer>> target = List.of(List.of(brokers[i]));

@@ -92,9 +92,15 @@ final class PeerProcess {
     /** The same, with additional environment variables, which the started nodes inherit. */
     static String regent(Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
+        return run(regentCommand(List.of(), arguments), environment, "").succeeded();
+    }
+
+    /** The command line of the regent command, with these further options of the JVM. */
+    static List<String> regentCommand(List<String> jvm, String... arguments) {
         NodeArguments.use();
-        return run(RegentJvm.command(List.of("-Xmx512m"), arguments), environment, "")
-                .succeeded();
+        List<String> options = new ArrayList<>(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        options.addAll(jvm);
+        return RegentJvm.command(options, arguments);
     }
 
     private static List<String> command(List<String> options, String... arguments) {

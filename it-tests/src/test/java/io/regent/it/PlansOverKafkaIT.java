@@ -3,7 +3,6 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.RegentJvm;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
@@ -117,7 +116,7 @@ class PlansOverKafkaIT {
         String loaded = topic + "-load";
         cluster.create(
                 ItCluster.placed(loaded, rotations(6, List.of(4, 1, 2))).configs(Map.of("min.insync.replicas", "2")));
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), loaded)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, loaded)) {
             load.awaitMore(100);
             regent("replicas", "plan", "--drain=4", "--out=" + file);
             regent("replicas", "apply", file.toString(), "--rate=3MB");
@@ -181,12 +180,11 @@ class PlansOverKafkaIT {
     void aBrokerInMaintenanceStaysInSyncWithoutLeadingUntilItLeaves() throws Exception {
         cluster.create(
                 ItCluster.placed(topic, rotations(6, List.of(1, 2, 3))).configs(Map.of("min.insync.replicas", "2")));
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
             regent("maintenance", "enter", "1");
             assertThat(cluster.leadersOf(topic)).noneMatch(leader -> leader.startsWith("1 "));
             cluster.awaitIsr(topic, 3);
-            assertThat(PeerProcess.run(
-                                    RegentJvm.command(List.of("-Xmx512m"), onCluster("maintenance", "enter", "2")), "")
+            assertThat(PeerProcess.run(PeerProcess.regentCommand(List.of(), onCluster("maintenance", "enter", "2")), "")
                             .exitCode())
                     .isEqualTo(1);
 

@@ -81,6 +81,11 @@ class QuickStartIT {
                 .directory(unpacked.home().toFile());
         // No directory can be made there, so that no recording of a class archive outlives the test.
         builder.environment().put("REGENT_CACHE_DIR", "/dev/null/cache");
+        // Twenty JVMs start here. PackageIT starts the package without these shortcuts.
+        builder.environment()
+                .put(
+                        "REGENT_JVM_OPTS",
+                        "-Dregent.no.warm.up=true -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
         Process process = builder.start();
         try {
             assertThat(process.waitFor(2 * ItCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))

@@ -30,7 +30,7 @@ class RegentControllerIT {
     void kafkaBrokersFollowRegentsControllerThroughAClustersLife() throws Exception {
         try (OperatorSteps operator = new OperatorSteps(cluster)) {
             operator.createTopic();
-            try (AckedLoad load = new AckedLoad(cluster.nodes().bootstrap(), OperatorSteps.TOPIC)) {
+            try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
                 load.awaitMore(200);
                 operator.expandTopic();
                 operator.changeConfigAndAwaitItsEffect();

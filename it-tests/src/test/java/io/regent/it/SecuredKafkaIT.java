@@ -84,7 +84,7 @@ class SecuredKafkaIT {
         users.add(FIRST_USER, KAFKA);
         try (OperatorSteps operator = new OperatorSteps(cluster)) {
             operator.createTopic();
-            try (AckedLoad load = new AckedLoad(cluster.nodes().clientSettings(), OperatorSteps.TOPIC)) {
+            try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
                 load.awaitMore(100);
                 controls(operator, load);
                 replacesABroker(operator, load);

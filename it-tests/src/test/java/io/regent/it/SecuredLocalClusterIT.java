@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.node.RegentJvm;
 import io.regent.testing.Programs;
 import io.regent.testing.TestPorts;
 import java.nio.file.Files;
@@ -119,7 +118,7 @@ class SecuredLocalClusterIT {
                 "--pause=1",
                 "--expect=60000"));
         arguments.addAll(List.of(more));
-        return PeerProcess.run(RegentJvm.command(List.of("-Xmx512m"), arguments.toArray(String[]::new)), "");
+        return PeerProcess.run(PeerProcess.regentCommand(List.of(), arguments.toArray(String[]::new)), "");
     }
 
     private static String line(String printed, String start) {

@@ -23,6 +23,9 @@ public final class Readiness {
     private static final int PROBE_TIMEOUT_MS = 2_000;
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** A handshake and a login take tens of milliseconds of a core, which the starting brokers need. */
+    private static final long SECURE_PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** Longer, as each probe reads the metadata of all partitions. */
     private static final long SYNC_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -112,7 +115,7 @@ public final class Readiness {
     }
 
     private void await(NodeName node, Check check) {
-        await(node, PROBE_INTERVAL_NANOS, check);
+        await(node, settings.isPlaintext() ? PROBE_INTERVAL_NANOS : SECURE_PROBE_INTERVAL_NANOS, check);
     }
 
     private void await(NodeName node, long intervalNanos, Check check) {

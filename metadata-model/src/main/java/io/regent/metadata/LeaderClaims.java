@@ -5,7 +5,8 @@ package io.regent.metadata;
  * compare logs. Most partitions have {@link #NONE}. Immutable.
  *
  * @param kafkaIsr the ISR that Apache Kafka's controller would have, if that differs from the state's; otherwise empty. Kafka removes a
- *     failed replica only when its session ends. The replica that was alive last is the first
+ *     failed replica only when its session ends. The replica that was alive last is the first. It lacks a leader that is shutting
+ *     down and has only a suspected successor
  * @param doubtful the members of the ISR that have restarted after a crash, and so may lack records
  */
 public record LeaderClaims(Replicas kafkaIsr, Replicas doubtful) {
@@ -31,12 +32,17 @@ public record LeaderClaims(Replicas kafkaIsr, Replicas doubtful) {
                     ? Replicas.NONE
                     : Replicas.of(state.lastLeader()).union(state.isr());
         }
-        return state.hasLeader() ? kafkaIsr.union(state.isr()) : kafkaIsr;
+        return state.hasLeader() ? kafkaIsr.union(state.isr().without(state.leader())) : kafkaIsr;
     }
 
     /** The claims after a change that Kafka would make too, as when the leader removes a replica that lags. */
     public LeaderClaims afterChange(PartitionState before, PartitionState after) {
         Replicas left = before.isr().without(after.isr());
-        return of(after, kafkaIsr.isEmpty() ? kafkaIsr : kafkaIsr(after).without(left), doubtful);
+        Replicas elected =
+                after.hasLeader() && after.leader() != before.leader() ? Replicas.of(after.leader()) : Replicas.NONE;
+        return of(
+                after,
+                kafkaIsr.isEmpty() ? kafkaIsr : kafkaIsr(after).union(elected).without(left),
+                doubtful);
     }
 }

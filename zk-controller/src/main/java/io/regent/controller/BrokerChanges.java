@@ -56,7 +56,7 @@ record BrokerChanges(ControllerSettings settings, Term term) {
             }
         }
         now.suspected().stream().filter(id -> !builder.edit().isRegistered(id)).forEach(changedBrokers::add);
-        Restarts restarts = Restarts.among(registered, now.knownBrokers());
+        Restarts restarts = Restarts.among(registered, now);
         builder.edit().setUnconfirmed(unconfirmed(now, event, restarts));
         if (!registered.isEmpty()) {
             restarts.handle(builder, builder.image());

@@ -7,6 +7,7 @@ import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.ErrorCode;
 import io.regent.controller.event.Outcome;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
@@ -79,7 +80,8 @@ record ControlledShutdown(Term term) {
                             ? result
                             : new LeaderElection.Result(
                                     result.leader(), state.isr(), result.recovery(), result.reason()))
-                    .ifPresent(result -> builder.elect(partition, result));
+                    .ifPresentOrElse(
+                            result -> builder.elect(partition, result), () -> leaveKafkaIsr(builder, image, partition));
         } else if (state.hasLeader()
                 && image.isConfirmed(state.leader())
                 && state.isr().contains(brokerId)
@@ -93,6 +95,19 @@ record ControlledShutdown(Term term) {
                             Reason.CONTROLLED_SHUTDOWN));
         } else {
             builder.touch(partition);
+        }
+    }
+
+    /**
+     * The leader stays, but Kafka's controller would hand the partition to any registered member and then wait for that one. The claim is
+     * stored now, since this controller may stop with the leader, and the leader may return without its log.
+     */
+    private static void leaveKafkaIsr(DecisionBuilder builder, ClusterImage image, PartitionId partition) {
+        PartitionState state = builder.state(partition);
+        LeaderClaims claims = builder.claims(partition);
+        Replicas others = claims.kafkaIsr(state).without(state.leader());
+        if (others.stream().anyMatch(image::isSuspected)) {
+            builder.setClaims(partition, LeaderClaims.of(state, others, claims.doubtful()));
         }
     }
 }

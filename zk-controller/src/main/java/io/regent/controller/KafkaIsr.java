@@ -21,12 +21,14 @@ import java.util.function.IntPredicate;
  * @param continues whether a replica is online or suspected, and its broker has not restarted after a crash in this step
  * @param mayBeOnline whether a replica is online or its broker is suspected
  * @param hasRestarted whether a replica is doubtful
+ * @param hasBounced see {@link Restarts#hasBounced}. Kafka's controller treats such a broker as gone first
  */
 record KafkaIsr(
         IntPredicate isOnline,
         IntPredicate continues,
         IntPredicate mayBeOnline,
         IntPredicate hasRestarted,
+        IntPredicate hasBounced,
         IntPredicate isConfirmed) {
 
     /** @param members not empty; the one that was alive last is the first, as in the result */
@@ -43,7 +45,7 @@ record KafkaIsr(
             return alive.get(0);
         }
         // Under Kafka, a broker that has restarted has outlasted the sessions of those that failed before it.
-        if (mayBeOnline.test(last) || hasRestarted.test(last)) {
+        if (!hasBounced.test(last) && (mayBeOnline.test(last) || hasRestarted.test(last))) {
             return last;
         }
         Replicas successors = isConfirmed.test(last) ? continuing : members.filter(isOnline);

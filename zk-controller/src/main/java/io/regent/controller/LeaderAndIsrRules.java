@@ -59,7 +59,8 @@ final class LeaderAndIsrRules {
             lead(successor.getAsInt());
         } else if (isOnlySuspected) {
             Replicas kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
-            set(state.leader(), members.filter(kafkaIsr::contains), kafkaIsr, Reason.FOLLOWER_GONE);
+            Replicas isr = members.filter(id -> id == state.leader() || kafkaIsr.contains(id));
+            set(state.leader(), isr, kafkaIsr, Reason.FOLLOWER_GONE);
         } else {
             removeLeader();
         }
@@ -121,6 +122,7 @@ final class LeaderAndIsrRules {
                         this::continues,
                         id -> isOnline(id) || image.isSuspected(id),
                         claims.doubtful()::contains,
+                        restarts::hasBounced,
                         image::isConfirmed)
                 .next(assigned.isEmpty() ? members : assigned);
     }

@@ -26,6 +26,7 @@ final class Restarts {
     private final List<BrokerRegistration> unhandled;
     private final KnownBrokers known;
     private final Set<Integer> crashed = new TreeSet<>();
+    private final Set<Integer> bounced = new TreeSet<>();
 
     private Restarts(Collection<BrokerRegistration> registered, KnownBrokers known, boolean findsCrashes) {
         this.unhandled = registered.stream()
@@ -38,8 +39,12 @@ final class Restarts {
     }
 
     /** Within a term, among the registrations that have appeared. */
-    static Restarts among(Collection<BrokerRegistration> arrived, KnownBrokers known) {
-        return new Restarts(arrived, known, true);
+    static Restarts among(Collection<BrokerRegistration> arrived, ClusterImage before) {
+        Restarts restarts = new Restarts(arrived, before.knownBrokers(), true);
+        restarts.unhandled.stream()
+                .filter(broker -> broker.mark().isEmpty() && before.isRegistered(broker.id()))
+                .forEach(broker -> restarts.bounced.add(broker.id()));
+        return restarts;
     }
 
     /**
@@ -63,6 +68,11 @@ final class Restarts {
     /** Whether the broker has restarted, and may have lost records. */
     boolean hasCrashed(int brokerId) {
         return !crashed.isEmpty() && crashed.contains(brokerId);
+    }
+
+    /** Whether the broker is Kafka's, and its old session has ended and a new one has begun since the controller last looked. */
+    boolean hasBounced(int brokerId) {
+        return bounced.contains(brokerId);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.Standing;
 import io.regent.controller.port.StoreEvent;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Optional;
 import java.util.Queue;
@@ -107,7 +108,7 @@ public final class ControllerLoop {
         this.phase = new CurrentPhase(ports.timers(), this::post);
         this.peers = new Peers(
                 ports.peers(), nodes -> ports.link().nodesObserved(nodes, settings.candidacy() != Candidacy.NEVER));
-        peers.responded(settings.nodeId());
+        peers.responded(settings.nodeId(), Long.MAX_VALUE);
         DeathListener deaths = new DeathListener();
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
@@ -234,7 +235,8 @@ public final class ControllerLoop {
             case Inbound.FromPeerWatch(PeerWatch.Report report) -> peerReport(report);
             case Inbound.Surveyed surveyed -> {
                 if (surveyed.survey().failure().isEmpty()) {
-                    peers.responded(surveyed.survey().broker().id());
+                    BrokerRegistration broker = surveyed.survey().broker();
+                    peers.responded(broker.id(), broker.epoch());
                 }
                 fitness.surveyed(surveyed.survey());
                 protocolMayHaveChanged();
@@ -435,11 +437,14 @@ public final class ControllerLoop {
         }
     }
 
-    /** The controller deregisters a dead broker, unless all nodes see the reports on it; any other node replaces the dead controller. */
+    /**
+     * The controller deregisters a dead broker, unless all nodes see the reports on it, or Kafka's controller may follow: that would take
+     * the broker out of ISRs in which it has to stay. Any other node replaces the dead controller.
+     */
     private void replace(PeerWatch.Dead dead) {
         if (activeTerm != null) {
             timeline.replacesLeaders(activeTerm.term(), dead);
-            if (dead.sign() != PeerWatch.Sign.SILENCE) {
+            if (dead.sign() != PeerWatch.Sign.SILENCE && !peers.knowsKafkaBroker()) {
                 ports.store().deregisterDeadBroker(activeTerm.term(), dead.brokerId(), dead.brokerEpoch());
             }
         } else if (peers.isOfLastRegistration(dead)) {

@@ -8,7 +8,6 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,8 +41,11 @@ final class Peers {
     /** The nodes that the witnesses report, but whose sessions decide on their leaders. */
     private final Set<Integer> unreachable = new TreeSet<>();
 
-    /** The nodes that have responded to this one, or whose death it has found, since it started. */
-    private final Set<Integer> seenAlive = new HashSet<>();
+    /** The last broker epoch in which each node has responded to this one, or in which this one has found its death. */
+    private final Map<Integer, Long> seenAlive = new HashMap<>();
+
+    /** The brokers whose last registration had no mark. */
+    private final Set<Integer> kafkaBrokers = new TreeSet<>();
 
     private boolean knowsBrokers;
     private List<BrokerRegistration> brokers = List.of();
@@ -66,6 +68,13 @@ final class Peers {
         brokers = observed.brokers();
         deregistered = observed.deregistered();
         knowsBrokers = true;
+        for (BrokerRegistration broker : brokers) {
+            if (broker.mark().isEmpty()) {
+                kafkaBrokers.add(broker.id());
+            } else {
+                kafkaBrokers.remove(broker.id());
+            }
+        }
         observed();
     }
 
@@ -96,6 +105,11 @@ final class Peers {
     /** All registered brokers, suspected or not. */
     List<BrokerRegistration> registered() {
         return brokers;
+    }
+
+    /** Whether a broker of Apache Kafka is registered, or has been since this node started and may return at any time. */
+    boolean knowsKafkaBroker() {
+        return !kafkaBrokers.isEmpty();
     }
 
     /** The last registrations of all nodes that are not gone, in the order of their ids. */
@@ -148,21 +162,24 @@ final class Peers {
         return ids;
     }
 
-    /** The image with what this node knows of the brokers: which are suspected and so not live, and which it has never seen alive. */
+    /** The image with what this node knows of the brokers: which are suspected and so not live, and which it has not seen alive since they registered. */
     ClusterImage withSuspicions(ClusterImage image) {
         Set<Integer> suspected = suspected(image.brokers().values());
         ImageEditor editor = image.edit();
         suspected.stream().filter(id -> image.broker(id).isPresent()).forEach(editor::removeBroker);
         Set<Integer> unconfirmed = image.hosts();
-        unconfirmed.removeAll(seenAlive);
+        unconfirmed.removeIf(id -> seenAlive.containsKey(id)
+                && image.broker(id)
+                        .filter(broker -> broker.epoch() > seenAlive.get(id))
+                        .isEmpty());
         return editor.setSuspected(suspected, image.brokers().values())
                 .setUnconfirmed(unconfirmed)
                 .setUnreachable(unreachable)
                 .image();
     }
 
-    void responded(int nodeId) {
-        seenAlive.add(nodeId);
+    void responded(int nodeId, long brokerEpoch) {
+        seenAlive.merge(nodeId, brokerEpoch, Math::max);
     }
 
     void died(PeerWatch.Dead dead) {
@@ -170,7 +187,7 @@ final class Peers {
             silent.add(dead.brokerId());
         } else {
             deaths.put(dead.brokerId(), new Death(dead, NEVER));
-            seenAlive.add(dead.brokerId());
+            responded(dead.brokerId(), dead.brokerEpoch());
         }
     }
 

@@ -2,8 +2,11 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.GivenBrokers;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.StoreEvent;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.RegistrationMark;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -14,6 +17,11 @@ class DeadPeerTest extends PeerFixture {
 
     DeadPeerTest() {
         super(1, 2, 3);
+    }
+
+    @Override
+    BrokerRegistration broker(int id, long epoch) {
+        return super.broker(id, epoch).withMark(new RegistrationMark(RegistrationMark.UNCLEAN));
     }
 
     private void die(int brokerId) {
@@ -56,6 +64,32 @@ class DeadPeerTest extends PeerFixture {
         die(3);
         assertThat(store.deregistered).containsExactly(3);
         assertThat(store.removedControllers).isEmpty();
+    }
+
+    @Test
+    void besideAKafkaBrokerTheControllerLeavesTheRegistrationOfADeadBroker() {
+        becomeActive();
+        deliver(new StoreEvent.BrokersObserved(
+                List.of(broker(1, epochOf(1)), GivenBrokers.broker(2, epochOf(2)), broker(3, epochOf(3)))));
+
+        die(3);
+
+        assertThat(suspected()).containsExactly(3);
+        assertThat(store.deregistered).isEmpty();
+    }
+
+    @Test
+    void aKafkaBrokerThatIsAwayCountsUntilRegentHasTakenItsPlace() {
+        becomeActive();
+        deliver(new StoreEvent.BrokersObserved(List.of(broker(1, epochOf(1)), GivenBrokers.broker(4, 50))));
+        deliver(observed(1, 2, 3));
+        die(3);
+        assertThat(store.deregistered).isEmpty();
+
+        deliver(observed(1, 2, 3, 4));
+        die(2);
+
+        assertThat(store.deregistered).containsExactly(2);
     }
 
     @Test

@@ -64,11 +64,11 @@ abstract class PeerFixture extends LoopFixture {
         }
     }
 
-    static StoreEvent.BrokersObserved observed(int... ids) {
+    StoreEvent.BrokersObserved observed(int... ids) {
         return new StoreEvent.BrokersObserved(brokers(ids));
     }
 
-    static List<BrokerRegistration> brokers(int... ids) {
+    List<BrokerRegistration> brokers(int... ids) {
         return Arrays.stream(ids).mapToObj(id -> broker(id, epochOf(id))).toList();
     }
 
@@ -76,7 +76,8 @@ abstract class PeerFixture extends LoopFixture {
         return 100L + id;
     }
 
-    static BrokerRegistration broker(int id, long epoch) {
+    /** Without a mark, as a broker of Apache Kafka registers. */
+    BrokerRegistration broker(int id, long epoch) {
         return GivenBrokers.broker(id, epoch);
     }
 }

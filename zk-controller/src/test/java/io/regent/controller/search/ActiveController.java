@@ -95,11 +95,17 @@ final class ActiveController {
         }
     }
 
-    /** Lets Kafka's controller continue the term, on the same node. */
-    void continueAsKafka() {
+    /** Lets Kafka's controller continue the term on the same node, or on any running broker if Kafka's cluster lacks that node. */
+    void continueAsKafka(Choices choices) {
         if (term.isPresent()) {
             term = Optional.empty();
             cluster.nodes().forEach(each -> each.epochAtKafkasController = registeredEpoch(each));
+            if (!cluster.setup().mayBeController(owner)) {
+                List<Node> running = cluster.replicaNodes().stream()
+                        .filter(node -> node.runs() && !node.isCut)
+                        .toList();
+                owner = running.isEmpty() ? NOBODY : running.get(choices.pick(running.size())).id;
+            }
         }
     }
 
@@ -127,7 +133,7 @@ final class ActiveController {
         if (!isRunning()) {
             return false;
         }
-        boolean observed = term.isPresent() ? observeAsRegent(term.get()) : observeAsKafka(choices);
+        boolean observed = term.isPresent() ? observeAsRegent(term.get(), choices) : observeAsKafka(choices);
         return observed || announce() || term.filter(this::query).isPresent();
     }
 
@@ -184,6 +190,10 @@ final class ActiveController {
         return node.isDown() && observer.hasHeard(node);
     }
 
+    private boolean deregisters(Node observer, Node node) {
+        return node.isRegent() && hasSeenDie(observer, node) && !observer.knowsKafkaBroker;
+    }
+
     private Event.BrokersObserved observe(Node observer) {
         List<BrokerRegistration> live = new ArrayList<>();
         Set<Integer> suspected = new TreeSet<>();
@@ -191,7 +201,7 @@ final class ActiveController {
         for (Node node : cluster.nodes()) {
             if (suspects(observer, node)) {
                 suspected.add(node.id);
-                node.isDeregistered |= node.isRegent() && hasSeenDie(observer, node);
+                node.isDeregistered |= deregisters(observer, node);
                 if (node.isRegistered()) {
                     suspectedRegistrations.add(node.registration());
                 }
@@ -208,18 +218,31 @@ final class ActiveController {
         return ids;
     }
 
-    private boolean observeAsRegent(RegentTerm running) {
+    private boolean observeAsRegent(RegentTerm running, Choices choices) {
         Map<String, String> config = RegentTerm.topicConfig(cluster.setup(), cluster.minIsr());
         if (running.image().state(PARTITION).version() < state.version()) {
-            step(new Event.IsrChangesObserved(List.of(), new TreeMap<>(Map.of(PARTITION, state))));
-        } else if (!knowsBrokers(running)) {
-            step(observe(cluster.node(owner)));
+            observeIsr(running, choices);
         } else if (!running.topicConfig().equals(config)) {
             step(new Event.TopicConfigsObserved(new TreeMap<>(Map.of(PARTITION.topic(), config))));
+        } else if (!knowsBrokers(running)) {
+            step(observe(cluster.node(owner)));
         } else {
             return false;
         }
         return true;
+    }
+
+    /**
+     * A leader has written its ISR itself, and reports that seconds later. So the controller learns of the brokers first. If it then writes
+     * the state that it knows, the write fails and a new term begins.
+     */
+    private void observeIsr(RegentTerm running, Choices choices) {
+        RegentTerm informed = knowsBrokers(running) ? running : running.step(observe(cluster.node(owner)));
+        if (informed.image().state(PARTITION).equals(running.image().state(PARTITION))) {
+            decided(informed.step(new Event.IsrChangesObserved(List.of(), new TreeMap<>(Map.of(PARTITION, state)))));
+        } else {
+            elect(cluster.node(owner), choices);
+        }
     }
 
     private boolean knowsBrokers(RegentTerm running) {
@@ -228,10 +251,7 @@ final class ActiveController {
             if (running.image().isSuspected(node.id) != isSuspected
                     || !running.knowsRegistration(node)
                     || running.image().unreachable().contains(node.id) != cluster.isUnreachable(node)
-                    || (isSuspected
-                            && !node.isDeregistered
-                            && node.isRegent()
-                            && hasSeenDie(cluster.node(owner), node))) {
+                    || (isSuspected && !node.isDeregistered && deregisters(cluster.node(owner), node))) {
                 return false;
             }
         }

@@ -7,8 +7,10 @@ import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -20,6 +22,9 @@ final class Cluster {
 
     /** Reactions to one step that do not end within so many rounds never do. */
     private static final int MAX_ROUNDS = 30;
+
+    private static final Set<Step.Kind> INTERRUPTIONS =
+            EnumSet.of(Step.Kind.KILL, Step.Kind.STOP, Step.Kind.PAUSE, Step.Kind.CUT_POWER, Step.Kind.STOP_ALL);
 
     /** What clients can do with the partition, in ascending order. */
     enum Service {
@@ -50,6 +55,9 @@ final class Cluster {
 
     /** Whether a replica has led that may lack acknowledged records, because it was damaged or was elected uncleanly. */
     private boolean mayHaveLost;
+
+    /** Whether the last step was a change of the controller that took the leader from a partition that served. */
+    private boolean hasDeposedHealthyLeader;
 
     /** A cluster whose replicas all have the acknowledged record 0. */
     Cluster(Setup setup, Choices choices) {
@@ -90,9 +98,9 @@ final class Cluster {
     }
 
     /** A copy with Kafka's brokers in the places of Regent's. */
-    Cluster withoutRegent() {
+    Cluster withoutRegent(Choices choices) {
         Cluster kafka = new Cluster(this, setup.withoutRegent());
-        kafka.controller.continueAsKafka();
+        kafka.controller.continueAsKafka(choices);
         return kafka;
     }
 
@@ -101,24 +109,29 @@ final class Cluster {
         int now = ++stepCount;
         Node node = step.node() == 0 ? nodes.getFirst() : node(step.node());
         if (node.isStarting && step.node() > 0 && step.kind() != Step.Kind.END_SESSION) {
-            boolean endsProcess = step.kind() == Step.Kind.KILL || step.kind() == Step.Kind.STOP;
-            if (endsProcess && node.hasSession() && choices.pick(2) == 1) {
-                // The broker was still waiting for its old session.
-                node.isStarting = false;
+            if (INTERRUPTIONS.contains(step.kind()) && mayInterruptStart(node, choices)) {
                 return;
             }
             finishSlowStarts(slow -> slow == node, choices);
         }
         if (step.kind() != Step.Kind.START) {
-            // A step of all nodes finds them all started.
             boolean concernsAll = step.node() == 0 && step.kind().isFault();
+            if (concernsAll && INTERRUPTIONS.contains(step.kind())) {
+                nodes.forEach(each -> mayInterruptStart(each, choices));
+            }
             finishSlowStarts(slow -> concernsAll || !slow.hasSession(), choices);
         }
         switch (step.kind()) {
             case WRITE -> write();
             case FETCH -> fetch(node);
             case START -> startOrDelay(node, choices);
-            case RESUME -> resume(node);
+            case RESUME -> {
+                if (node.isDown()) {
+                    startOrDelay(node, choices);
+                } else {
+                    resume(node);
+                }
+            }
             case CUT -> node.isCut = true;
             case RECONNECT -> node.isCut = false;
             case KILL -> end(node, Node.Status.KILLED, now);
@@ -128,7 +141,7 @@ final class Cluster {
             case EMPTY_DISK -> damage(node, 0);
             case END_SESSION -> endSessionsUpTo(node.silentSince, choices);
             case WAIT -> waitLong(choices);
-            case MOVE_CONTROLLER -> controller.elect(node, choices);
+            case MOVE_CONTROLLER -> moveController(node, choices);
             case ELECT_PREFERRED -> controller.electPreferred();
             case CHANGE_MIN_ISR -> minIsr = minIsr == 1 ? 2 : 1;
             case CUT_POWER -> endAll(Node.Status.KILLED, now);
@@ -142,6 +155,33 @@ final class Cluster {
     void applyWithoutJoining(Step step, Choices choices) {
         expandsIsr = false;
         apply(step, choices);
+    }
+
+    /** Makes a node the controller unless it is already. If it is waiting for its old session, only that session ends. */
+    void ensureController(int id, Choices choices) {
+        Node node = node(id);
+        if (node.isStarting) {
+            node.isStarting = false;
+            endSession(node);
+            settle(choices);
+            start(node, choices);
+            settle(choices);
+        }
+        if (controller.owner() != id) {
+            moveController(node, choices);
+        }
+    }
+
+    private void moveController(Node node, Choices choices) {
+        if (!setup.mayBeController(node.id)) {
+            return;
+        }
+        boolean serves = controller.isRunning()
+                && leader().filter(leader -> !leader.isCut).isPresent();
+        int changes = controller.leaderChanges();
+        controller.elect(node, choices);
+        settle(choices);
+        hasDeposedHealthyLeader = serves && controller.leaderChanges() != changes && setup.hasRegent();
     }
 
     // ---- Processes and sessions ----
@@ -171,6 +211,13 @@ final class Cluster {
         }
     }
 
+    /** Returns whether the fault finds Kafka's broker still waiting for its old session, so that it has never registered. */
+    private static boolean mayInterruptStart(Node node, Choices choices) {
+        boolean interrupts = node.isStarting && node.hasSession() && choices.pick(2) == 1;
+        node.isStarting &= !interrupts;
+        return interrupts;
+    }
+
     private void finishSlowStarts(Predicate<Node> isDue, Choices choices) {
         for (Node node : nodes) {
             if (node.isStarting && isDue.test(node)) {
@@ -189,7 +236,10 @@ final class Cluster {
         endSession(node);
         node.status = Node.Status.RUNNING;
         node.wasPaused = false;
-        nodes.forEach(other -> other.heard &= ~(1 << node.id));
+        for (Node other : nodes) {
+            other.heard &= ~(1 << node.id);
+            other.seenAlive &= ~(1 << node.id);
+        }
     }
 
     /** A start of Kafka's broker takes seconds, and its controlled shutdown is retried. A failed controller's session may end meanwhile. */
@@ -200,13 +250,23 @@ final class Cluster {
         }
     }
 
-    /** A Regent broker does not wait for its old session if the controller that handles its restart is sure to be Regent's. */
+    /** A Regent broker does not wait for its old session if no controller can miss its restart, or Regent's has taken its roles. */
     private boolean mayRegisterEarly(Node node) {
-        boolean hasKafkaBroker = nodes.stream().anyMatch(other -> !other.isRegent() && other.hasSession());
         return node.isRegent()
                 && (setup.isControllerOnly(node.id)
-                        || (!hasKafkaBroker && controller.hasRecord())
+                        || (!hasKafkaBroker() && controller.hasRecord())
+                        || (controller.hasRecord() && !hasRole(node))
                         || (node.isDeregistered && controller.term().isPresent()));
+    }
+
+    /** Whether a controller that misses the node's restart would trust its log. */
+    private boolean hasRole(Node node) {
+        return state().leader() == node.id
+                || (state().isr().contains(node.id) && state().isr().size() > 1);
+    }
+
+    private boolean hasKafkaBroker() {
+        return nodes.stream().anyMatch(node -> !node.isRegent() && node.hasSession());
     }
 
     private void pause(Node node, int now) {
@@ -242,6 +302,7 @@ final class Cluster {
         node.status = how;
         node.role = PartitionState.NONE;
         node.heard = 0;
+        node.knowsKafkaBroker = false;
         node.seenAlive = 0;
         node.successors = 0;
         node.isReported = false;
@@ -352,6 +413,7 @@ final class Cluster {
                     : 0;
         }
         node.seenAlive |= node.heard;
+        node.knowsKafkaBroker |= node.runs() && hasKafkaBroker();
         node.successors = node.isReported && node.runs() ? node.successors : 0;
         node.crashed = node.isReported && node.runs() ? node.crashed : 0;
     }
@@ -547,29 +609,48 @@ final class Cluster {
         mayHaveLost = true;
     }
 
-    /** Whether all nodes run, and all replicas are in sync and have the same log. */
+    /** Whether all nodes run, and the partition {@link #isInSync}. */
     boolean isHealthy() {
+        return isInSync() && nodes.stream().allMatch(node -> node.runs() && !node.isCut);
+    }
+
+    /** Whether all replicas are in the ISR, run, and have the same log. */
+    boolean isInSync() {
         return state().isr().size() == setup.replicaCount()
-                && nodes.stream().allMatch(node -> node.runs() && !node.isCut)
                 && replicaNodes().stream().allMatch(node -> node.id == state().leader() || hasCaughtUp(node));
     }
 
-    /** In a healthy cluster, earlier damage and unclean elections can cause no further loss. */
-    void forgetRisks() {
-        mayHaveLost = false;
-        nodes.forEach(node -> node.isDamaged = false);
+    boolean hasDeposedHealthyLeader() {
+        return hasDeposedHealthyLeader;
     }
 
-    /** Stops checking these records, whose loss was found to be no worse than Kafka's. */
-    void forget(int records) {
-        acknowledged &= ~records;
-        read &= ~records;
+    /** The records that the leader lacks. Followers truncate them, so they are lost from the moment at which it leads. */
+    int lost() {
+        return leader().map(leader -> ~leader.log).orElse(0);
+    }
+
+    /**
+     * Stops checking the lost records, since their loss was found to be no worse than Kafka's. In a healthy cluster, earlier damage and
+     * unclean elections can cause no further loss.
+     */
+    void forgetChecked() {
+        acknowledged &= ~lost();
+        read &= ~lost();
+        if (isHealthy()) {
+            mayHaveLost = false;
+            nodes.forEach(node -> node.isDamaged = false);
+        }
     }
 
     /** Epochs and times count only by their order, so that histories of different lengths can reach the same state. */
     long fingerprint() {
-        Fingerprint print =
-                new Fingerprint().add(minIsr).add(acknowledged).add(mayHaveLost).add(recordCount());
+        Fingerprint print = new Fingerprint()
+                .add(setup.hasRegent())
+                .add(hasDeposedHealthyLeader)
+                .add(minIsr)
+                .add(acknowledged)
+                .add(mayHaveLost)
+                .add(recordCount());
         // Nothing depends on what consumers of the yardstick have read, or on the epochs of its records.
         for (int record = 0; setup.hasRegent() && record < recordCount(); record++) {
             int next = record + 1 < recordCount() ? recordEpochs.get(record + 1) : state().leaderEpoch();

@@ -42,7 +42,7 @@ final class KafkaHistories {
     record History(Cluster cluster, List<String> lines, int faults, Traits traits, int acknowledged) {
 
         boolean losesRecords() {
-            return (Property.lost(cluster) & acknowledged) != 0;
+            return (cluster.lost() & acknowledged) != 0;
         }
 
         @Override

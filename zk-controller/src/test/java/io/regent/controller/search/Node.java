@@ -54,7 +54,7 @@ final class Node {
     /** The nodes whose present process has responded to this one, as bits by id. */
     int heard;
 
-    /** The nodes that have responded to this process at any time, as bits by id. */
+    /** The nodes whose present or last process has responded to this one, also before a cut, as bits by id. */
     int seenAlive;
 
     /** The brokers that have been live since this one was reported, as bits by id. Its fence is closed if one of them is in the ISR. */
@@ -62,6 +62,9 @@ final class Node {
 
     /** The brokers that have restarted after a crash since this one was reported, as bits by id. They cannot take over. */
     int crashed;
+
+    /** Whether this process has seen a registration of a Kafka broker. */
+    boolean knowsKafkaBroker;
 
     /** Whether the process was paused after it last ran. */
     boolean wasPaused;
@@ -96,6 +99,7 @@ final class Node {
         copy.seenAlive = seenAlive;
         copy.successors = newRules.isKafka() ? 0 : successors;
         copy.crashed = newRules.isKafka() ? 0 : crashed;
+        copy.knowsKafkaBroker = knowsKafkaBroker;
         copy.wasPaused = wasPaused;
         copy.isStarting = isStarting;
         copy.isReported = isReported && !newRules.isKafka();
@@ -156,6 +160,7 @@ final class Node {
                 .add(wasPaused && hasSession())
                 .add(isDeregistered)
                 .add(isStarting)
+                .add(isRegent() && knowsKafkaBroker)
                 .add(isRegent() ? heard : 0)
                 .add(isRegent() ? seenAlive : 0);
         if (isReplica) {

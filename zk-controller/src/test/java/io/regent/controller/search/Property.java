@@ -2,6 +2,7 @@ package io.regent.controller.search;
 
 import io.regent.controller.search.Cluster.Service;
 import io.regent.metadata.PartitionState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,41 +11,47 @@ enum Property {
     KEEPS_COMMITTED_RECORDS(
             "a record that was acknowledged with acks=all or read is lost, without damage or an unclean election") {
         @Override
-        boolean isViolated(Trial before, Trial now) {
+        boolean isViolated(Trial now) {
             Cluster regent = now.regent();
             return !now.hasDamage()
                     && !regent.mayHaveLost()
-                    && (lost(regent) & (regent.acknowledged() | regent.read())) != 0;
+                    && (regent.lost() & (regent.acknowledged() | regent.read())) != 0;
         }
     },
 
     KEEPS_ACKS_1_THROUGH_CLEAN_STOPS("an acks=1 record that Kafka keeps is lost, although all stops were clean") {
         @Override
-        boolean isViolated(Trial before, Trial now) {
-            int lost = lost(now.regent()) & now.acksOne().orElse(0);
+        boolean isViolated(Trial now) {
+            int lost = now.regent().lost() & now.acksOne().orElse(0);
             return lost != 0 && now.kafka().recovered().stream().allMatch(kafka -> (lost & kafka.replicated()) != 0);
         }
     },
 
     LOSES_ONLY_WHERE_KAFKA_CAN("a record that was acknowledged with acks=all is lost, where Kafka can lose none") {
         @Override
-        boolean isViolated(Trial before, Trial now) {
-            return (lost(now.regent()) & now.regent().acknowledged()) != 0
+        boolean isViolated(Trial now) {
+            return (now.regent().lost() & now.regent().acknowledged()) != 0
                     && !now.kafka().canLose()
+                    && !(now.regent().controller().isKafkas() && now.shadow().canLose())
                     && !isDamagedUnseen(now.regent());
         }
     },
 
     SERVES_WHERE_KAFKA_DOES("Kafka serves the partition, and Regent does not after its wait") {
         @Override
-        boolean isViolated(Trial before, Trial now) {
-            List<Cluster> kafka = now.kafka().recovered();
+        boolean isViolated(Trial now) {
+            if (now.regent().setup().variant() == Setup.Variant.KAFKA_PAIR) {
+                return false;
+            }
+            List<Cluster> kafka = new ArrayList<>(now.kafka().recovered());
+            kafka.addAll(now.shadow().recovered());
             Service present = now.regent().service();
             // Nobody can tell the order of failures behind a cut, and Regent then waits rather than guesses.
             if (now.hasHiddenFailure() || kafka.stream().anyMatch(each -> present.compareTo(each.service()) >= 0)) {
                 return false;
             }
-            return now.regent().outcomes(Cluster::recover).stream()
+            return now.state().recovered().stream()
+                    .map(SharedCluster::cluster)
                     .anyMatch(regent -> kafka.stream()
                             .allMatch(each ->
                                     regent.service().compareTo(each.service()) < 0 && !mayWait(now, regent, each)));
@@ -53,13 +60,8 @@ enum Property {
 
     LEAVES_HEALTHY_LEADERS("a change of the controller takes the leader from a partition that serves") {
         @Override
-        boolean isViolated(Trial before, Trial now) {
-            Cluster healthy = before.regent();
-            return now.history().step().kind() == Step.Kind.MOVE_CONTROLLER
-                    && healthy.leader().filter(leader -> !leader.isCut).isPresent()
-                    && healthy.controller().isRunning()
-                    && now.regent().controller().leaderChanges()
-                            != healthy.controller().leaderChanges();
+        boolean isViolated(Trial now) {
+            return now.regent().hasDeposedHealthyLeader();
         }
     };
 
@@ -69,16 +71,10 @@ enum Property {
         this.violation = violation;
     }
 
-    /** @param before the trial before the last step of {@code now} */
-    abstract boolean isViolated(Trial before, Trial now);
+    abstract boolean isViolated(Trial now);
 
     String violation() {
         return violation;
-    }
-
-    /** The records that the leader lacks. Followers truncate them, so they are lost from the moment at which it leads. */
-    static int lost(Cluster cluster) {
-        return cluster.leader().map(leader -> ~leader.log).orElse(0);
     }
 
     /** Without rights to compare logs, the last leader wins among the members of the ISR. Kafka does the same if they start together. */
@@ -93,9 +89,7 @@ enum Property {
     private static boolean mayWait(Trial now, Cluster regent, Cluster kafka) {
         Node kafkasLeader = regent.node(kafka.state().leader());
         if (regent.state().hasLeader()
-                && regent.node(regent.state().leader()).isCut
-                && isDoubtful(regent, kafkasLeader)) {
-            // Kafka's controller elects the same broker if it notices the crash.
+                && isStrandedBehindCut(regent, regent.node(regent.state().leader()))) {
             return true;
         }
         if (kafkasLeader.isCut) {
@@ -103,12 +97,26 @@ enum Property {
         }
         boolean isPassedOver = (now.passedOver() & (1 << kafkasLeader.id)) != 0;
         Optional<RegentTerm> term = regent.controller().term();
-        return (isPassedOver || awaitsBrokerBehindCut(regent) || awaitsRelapsedBroker(now, regent))
+        return (isPassedOver
+                        || awaitsStoppedLeader(regent)
+                        || awaitsBrokerBehindCut(regent)
+                        || awaitsRelapsedBroker(now, regent))
                 && (term.isEmpty()
                         || regent.service() != Service.NONE
                         || (namesAwaitedBroker(regent, term.get())
                                 && regent.outcomes(Property::electUnclean).stream()
                                         .allMatch(each -> each.service() != Service.NONE)));
+    }
+
+    /**
+     * Whether the leader is behind a cut, and a further failure keeps it there: no controller of Regent's is left, its successor has
+     * crashed, or it has restarted and was preferred to an unclean election.
+     */
+    private static boolean isStrandedBehindCut(Cluster regent, Node leader) {
+        return leader.isCut
+                && (regent.controller().term().isEmpty()
+                        || hasDoubtfulReplica(regent)
+                        || (regent.setup().unclean() && !leader.role.exists()));
     }
 
     /**
@@ -121,6 +129,15 @@ enum Property {
         return node.role.leaderEpoch() != state.leaderEpoch() && !isDeposedForNobody;
     }
 
+    /**
+     * Regent's controller lets a leader accept records until it has stopped, where Kafka's hands the partition to a failed replica. If
+     * Kafka's controller follows, it may wait for that leader.
+     */
+    private static boolean awaitsStoppedLeader(Cluster regent) {
+        Node awaited = regent.node(regent.state().isr().get(0));
+        return regent.controller().isKafkas() && awaited.isRegent() && awaited.status == Node.Status.STOPPED;
+    }
+
     /** Kafka's controller, if one is running, elects such a member of its ISR, and then serves no better. */
     private static boolean awaitsBrokerBehindCut(Cluster regent) {
         return regent.controller()
@@ -130,17 +147,18 @@ enum Property {
                 .isPresent();
     }
 
-    private static boolean isDoubtful(Cluster regent, Node node) {
+    private static boolean hasDoubtfulReplica(Cluster regent) {
         return regent.controller()
                 .term()
                 .filter(term ->
-                        term.image().claims(RegentTerm.PARTITION).doubtful().contains(node.id))
+                        !term.image().claims(RegentTerm.PARTITION).doubtful().isEmpty())
                 .isPresent();
     }
 
     /**
-     * Whether the controller waits for a replica that came back while the others were away, and then failed again. Kafka elects that replica
-     * too, and waits for it, unless the old sessions end in another order.
+     * Whether the controller waits for a replica that came back, and then was the last to fail. Kafka elects that replica too, and waits
+     * for it, unless the old sessions end in another order or its leader has removed the replica for its lag. The controller can see
+     * neither, and the other logs may have lost their tails.
      */
     private static boolean awaitsRelapsedBroker(Trial now, Cluster regent) {
         return regent.controller()

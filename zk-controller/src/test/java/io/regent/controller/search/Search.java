@@ -45,10 +45,7 @@ final class Search {
         }
     }
 
-    private static final List<Property> OF_STATES = List.of(Property.values());
-
-    /** These depend on the state before the step too, so they are also checked when the step leads to a known state. */
-    private static final List<Property> OF_STEPS = List.of(Property.LEAVES_HEALTHY_LEADERS);
+    private static final List<Property> PROPERTIES = List.of(Property.values());
 
     private final Setup setup;
     private final Bounds bounds;
@@ -98,15 +95,16 @@ final class Search {
         try {
             for (Trial after : trial.after(step)) {
                 long fingerprint = after.fingerprint();
-                boolean isNew = isNew(fingerprint, after);
-                Optional<Property> violated = (isNew ? OF_STATES : OF_STEPS)
-                        .stream()
-                                .filter(property -> property.isViolated(trial, after))
-                                .findFirst();
+                if (!isNew(fingerprint, after)) {
+                    continue;
+                }
+                Optional<Property> violated = PROPERTIES.stream()
+                        .filter(property -> property.isViolated(after))
+                        .findFirst();
                 if (violated.isPresent()) {
                     violations.add(new Violation(
                             setup, violated.get().violation(), after.history().steps()));
-                } else if (isNew) {
+                } else {
                     Trial checked = after.checked();
                     if (!checked.regent().isHealthy()
                             || checked.fingerprint() == fingerprint

@@ -22,6 +22,11 @@ record Setup(List<BrokerRules> nodes, int replicaCount, int minIsr, boolean uncl
         USUAL(""),
         NO_WITNESSES(", too few witnesses for a verdict of silence"),
         BROKER_ROLE_ONLY(", node 1 cannot be the controller"),
+        /**
+         * When both brokers fail, Kafka has no controller that could shrink the ISR, which saves records. It also lets either broker lead
+         * alone afterwards, unlike any controller that has lived, so service and unclean elections are compared in {@link #USUAL} only.
+         */
+        KAFKA_PAIR(", node 3 is no broker when Kafka runs alone"),
         NO_RIGHTS(", the controller may not describe topics or settings");
 
         private final String text;
@@ -44,7 +49,11 @@ record Setup(List<BrokerRules> nodes, int replicaCount, int minIsr, boolean uncl
     }
 
     boolean mayBeController(int id) {
-        return variant != Variant.BROKER_ROLE_ONLY || id != 1;
+        return switch (variant) {
+            case BROKER_ROLE_ONLY -> id != 1;
+            case KAFKA_PAIR -> id <= replicaCount || hasRegent();
+            default -> true;
+        };
     }
 
     /** A Regent node without a replica beside Kafka's brokers has only the role of a controller. */

@@ -25,6 +25,9 @@ final class Setups {
         add(all, 2, Variant.USUAL, KAFKA_3_9, KAFKA_3_9, REGENT);
         add(all, 2, Variant.USUAL, KAFKA_3_0, KAFKA_3_0, REGENT);
         add(all, 2, Variant.USUAL, KAFKA_2_4, KAFKA_2_4, REGENT);
+        for (int minIsr = 1; minIsr <= 2; minIsr++) {
+            all.add(new Setup(List.of(KAFKA_2_4, KAFKA_2_4, REGENT), 2, minIsr, false, Variant.KAFKA_PAIR));
+        }
         return all;
     }
 

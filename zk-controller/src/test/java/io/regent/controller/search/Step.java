@@ -6,7 +6,7 @@ package io.regent.controller.search;
  *
  * @param node the node that it happens to, or 0
  */
-record Step(Kind kind, int node) {
+record Step(Kind kind, int node) implements SharedCluster.Action {
 
     enum Kind {
         WRITE(false, "write a record, with acks=all if the leader accepts that and else with acks=1"),
@@ -45,6 +45,11 @@ record Step(Kind kind, int node) {
         boolean concernsOneNode() {
             return text.contains("%d");
         }
+    }
+
+    @Override
+    public void accept(Cluster cluster, Choices choices) {
+        cluster.apply(this, choices);
     }
 
     @Override

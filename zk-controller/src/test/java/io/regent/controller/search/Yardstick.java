@@ -1,92 +1,97 @@
 package io.regent.controller.search;
 
+import com.google.common.collect.Lists;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /**
- * The states in which a cluster of Apache Kafka can be after a history. There are several where Kafka decides arbitrarily. Many trials
- * share one yardstick, so each is made once, and remembers where the steps lead. Used by one thread.
+ * The states in which a cluster of Apache Kafka can be after a history. There are several where Kafka decides arbitrarily. Immutable.
+ *
+ * @param states different ones, in the order of their fingerprints
  */
-final class Yardstick {
+record Yardstick(List<SharedCluster> states) {
 
-    /** All yardsticks of a search, by fingerprint. */
-    private final Map<Long, Yardstick> all;
+    private static final Step WAIT = new Step(Step.Kind.WAIT, 0);
 
-    private final List<Cluster> clusters;
-    private final long fingerprint;
-    private final Map<Step, Yardstick> successors = new HashMap<>();
-    private final Map<Step, Yardstick> successorsWithoutJoining = new HashMap<>();
-    private final List<Cluster> recovered = new ArrayList<>(1);
-
-    private Yardstick(Map<Long, Yardstick> all, List<Cluster> clusters, long fingerprint) {
-        this.all = all;
-        this.clusters = clusters;
-        this.fingerprint = fingerprint;
+    private record WithoutJoining(Step step) implements SharedCluster.Action {
+        @Override
+        public void accept(Cluster cluster, Choices choices) {
+            cluster.applyWithoutJoining(step, choices);
+        }
     }
 
-    static Yardstick first(Setup setup) {
-        return of(new HashMap<>(), Choices.outcomes(choices -> new Cluster(setup.withoutRegent(), choices)));
+    private record ControllerOn(int node) implements SharedCluster.Action {
+        @Override
+        public void accept(Cluster cluster, Choices choices) {
+            cluster.ensureController(node, choices);
+        }
     }
 
-    private static Yardstick of(Map<Long, Yardstick> all, List<Cluster> clusters) {
-        SortedMap<Long, Cluster> different = new TreeMap<>();
-        clusters.forEach(cluster -> different.putIfAbsent(cluster.fingerprint(), cluster));
-        Fingerprint print = new Fingerprint();
-        different.keySet().forEach(print::add);
-        return all.computeIfAbsent(print.value(), value -> new Yardstick(all, List.copyOf(different.values()), value));
+    /** The yardstick with nothing but a cluster of Kafka that has the sessions, the logs and the ISR of this one. */
+    static Yardstick like(SharedCluster regent) {
+        return of(new ArrayList<>(regent.withoutRegent()));
     }
 
-    Yardstick after(Step step) {
-        return successors.computeIfAbsent(step, same -> after((copy, choices) -> copy.apply(step, choices)));
+    private static Yardstick of(List<SharedCluster> states) {
+        states.sort(Comparator.comparingLong(SharedCluster::fingerprint));
+        List<SharedCluster> different = new ArrayList<>(states.size());
+        for (SharedCluster state : states) {
+            if (different.isEmpty() || different.getLast().fingerprint() != state.fingerprint()) {
+                different.add(state);
+            }
+        }
+        return new Yardstick(List.copyOf(different));
+    }
+
+    Yardstick after(SharedCluster.Action action) {
+        List<SharedCluster> next = new ArrayList<>();
+        states.forEach(state -> next.addAll(state.after(action)));
+        return of(next);
     }
 
     Yardstick afterWithoutJoining(Step step) {
-        return successorsWithoutJoining.computeIfAbsent(
-                step, same -> after((copy, choices) -> copy.applyWithoutJoining(step, choices)));
+        return after(new WithoutJoining(step));
     }
 
-    private Yardstick after(BiConsumer<Cluster, Choices> action) {
-        List<Cluster> next = new ArrayList<>();
-        clusters.forEach(cluster -> next.addAll(cluster.outcomes(action)));
-        return of(all, next);
+    Yardstick withControllerOn(int node) {
+        return after(new ControllerOn(node));
     }
 
-    /** Adds a cluster of Kafka that has the sessions, the logs and the ISR of this one. */
-    Yardstick with(Cluster regent) {
-        List<Cluster> more = new ArrayList<>(clusters);
-        more.add(regent.withoutRegent());
-        return of(all, more);
+    /** Adds a cluster of Kafka that is {@link #like} this one. */
+    Yardstick with(SharedCluster regent) {
+        List<SharedCluster> more = new ArrayList<>(states);
+        more.addAll(regent.withoutRegent());
+        return of(more);
     }
 
-    /** The yardstick with nothing but such a cluster. */
-    Yardstick only(Cluster regent) {
-        return of(all, List.of(regent.withoutRegent()));
+    /** Adds the states after a step that may or may not happen. */
+    Yardstick orAfter(Step step) {
+        List<SharedCluster> more = new ArrayList<>(states);
+        more.addAll(after(step).states);
+        return of(more);
     }
 
     List<Cluster> clusters() {
-        return clusters;
+        return Lists.transform(states, SharedCluster::cluster);
     }
 
     /** The states after {@link Cluster#recover}. */
     List<Cluster> recovered() {
-        if (recovered.isEmpty()) {
-            clusters.forEach(cluster -> recovered.addAll(cluster.outcomes(Cluster::recover)));
-        }
+        List<Cluster> recovered = new ArrayList<>();
+        states.forEach(state -> state.recovered().forEach(each -> recovered.add(each.cluster())));
         return recovered;
     }
 
     /** Whether Kafka has elected a replica that may lack acknowledged records, will when the sessions have ended, or trusts one. */
     boolean canLose() {
-        return clusters.stream().anyMatch(Cluster::hasMissedDamage)
-                || after(new Step(Step.Kind.WAIT, 0)).clusters.stream().anyMatch(Cluster::mayHaveLost);
+        return clusters().stream().anyMatch(Cluster::hasMissedDamage)
+                || after(WAIT).clusters().stream().anyMatch(Cluster::mayHaveLost);
     }
 
     long fingerprint() {
-        return fingerprint;
+        Fingerprint print = new Fingerprint();
+        states.forEach(state -> print.add(state.fingerprint()));
+        return print.value();
     }
 }

@@ -2,6 +2,7 @@ package io.regent.it;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Splitter;
@@ -114,6 +115,7 @@ class KafkaModelIT {
             awaitReactions();
             soon(line).until(this::state, stepAndState.getLast()::equals);
             awaitReactions();
+            assertThat(state()).as(line).isEqualTo(stepAndState.getLast());
         }
     }
 

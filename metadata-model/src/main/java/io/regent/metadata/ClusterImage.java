@@ -213,7 +213,7 @@ public final class ClusterImage {
         return isReplicaOnline(brokerId, partition) && !isShuttingDown(brokerId);
     }
 
-    private boolean isShuttingDown(int brokerId) {
+    public boolean isShuttingDown(int brokerId) {
         return !shuttingDown.isEmpty() && shuttingDown.contains(brokerId);
     }
 

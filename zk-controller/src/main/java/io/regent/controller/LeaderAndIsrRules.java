@@ -81,12 +81,23 @@ final class LeaderAndIsrRules {
         if (isr.stream().anyMatch(image::isSuspected) && acceptsWritesWith(leader, isr.filter(this::isTrusted))) {
             isr = isr.filter(id -> !image.isSuspected(id));
         }
+        if (hasLeftKafkaIsr(leader)) {
+            kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
+        }
         if (leader != state.leader()) {
             set(leader, isr, kafkaIsr, state.hasLeader() ? Reason.LEADER_GONE : Reason.LEADER_BACK);
         } else {
             set(leader, isr, kafkaIsr, members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_REPAIRED);
             fenceLateAddition().ifPresent(reason -> elect(leader, state.isr(), reason));
         }
+    }
+
+    /** Whether the leader still repeats a {@link ControlledShutdown} that Kafka's controller would have granted. */
+    private boolean hasLeftKafkaIsr(int leader) {
+        Replicas kafkaIsr = claims.kafkaIsr(state);
+        return image.isShuttingDown(leader)
+                && !kafkaIsr.contains(leader)
+                && kafkaIsr.stream().noneMatch(this::isOnline);
     }
 
     /** False if the leader's minimum is not known, or if the leader may not learn of the ISR. */

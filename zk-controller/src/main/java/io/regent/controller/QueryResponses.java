@@ -41,7 +41,9 @@ record QueryResponses(ControllerSettings settings, Term term) {
         if (now.comparisons().lagWaitTick() != builder.edit().comparisons().lagWaitTick()) {
             for (PartitionId partition : now.partitionsWithClaims()) {
                 PartitionState state = now.state(partition);
-                if (now.isLive(state.leader()) && now.isConfirmed(state.leader())) {
+                if (now.isLive(state.leader())
+                        && now.isConfirmed(state.leader())
+                        && !now.isShuttingDown(state.leader())) {
                     LeaderClaims claims = now.claims(partition);
                     Replicas kept =
                             claims.kafkaIsr(state).filter(id -> state.isr().contains(id) || now.isSuspected(id));

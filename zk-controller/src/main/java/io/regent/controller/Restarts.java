@@ -42,7 +42,7 @@ final class Restarts {
     static Restarts among(Collection<BrokerRegistration> arrived, ClusterImage before) {
         Restarts restarts = new Restarts(arrived, before.knownBrokers(), true);
         restarts.unhandled.stream()
-                .filter(broker -> broker.mark().isEmpty() && before.isRegistered(broker.id()))
+                .filter(broker -> broker.mark().isEmpty() && before.isLive(broker.id()))
                 .forEach(broker -> restarts.bounced.add(broker.id()));
         return restarts;
     }
@@ -70,7 +70,7 @@ final class Restarts {
         return !crashed.isEmpty() && crashed.contains(brokerId);
     }
 
-    /** Whether the broker is Kafka's, and its old session has ended and a new one has begun since the controller last looked. */
+    /** Whether the broker is Kafka's, and has begun a new session since the controller last saw it live. */
     boolean hasBounced(int brokerId) {
         return bounced.contains(brokerId);
     }

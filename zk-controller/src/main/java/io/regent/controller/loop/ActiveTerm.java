@@ -203,6 +203,11 @@ final class ActiveTerm {
         return commits.hasMore() || stateChangeLog.hasMore();
     }
 
+    /** Whether every event is decided and every decision is durable, so that the image is what the store holds. */
+    boolean isSettled() {
+        return loaded && waiting.isEmpty() && uncommitted.isEmpty();
+    }
+
     int waitingEvents() {
         return waiting.size();
     }

@@ -62,6 +62,7 @@ public final class ControllerLoop {
 
     private final CurrentPhase phase;
     private final Peers peers;
+    private final Deregistrations deregistrations;
     private final DeathReports deathReports;
     private final SilentNodes silentNodes;
     private final StandingReporter standing;
@@ -109,6 +110,7 @@ public final class ControllerLoop {
         this.peers = new Peers(
                 ports.peers(), nodes -> ports.link().nodesObserved(nodes, settings.candidacy() != Candidacy.NEVER));
         peers.responded(settings.nodeId(), Long.MAX_VALUE);
+        this.deregistrations = new Deregistrations(ports.store(), peers);
         DeathListener deaths = new DeathListener();
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
@@ -190,6 +192,9 @@ public final class ControllerLoop {
             step();
             // The inbox may report durable commits, which are announced before more is written.
             inputFirst = activeTerm != null && activeTerm.isWriting() && !inbox.isEmpty();
+        }
+        if (activeTerm != null) {
+            deregistrations.catchUp(activeTerm);
         }
         publishStatus();
         return !inbox.isEmpty() || canStep();
@@ -437,15 +442,12 @@ public final class ControllerLoop {
         }
     }
 
-    /**
-     * The controller deregisters a dead broker, unless all nodes see the reports on it, or Kafka's controller may follow: that would take
-     * the broker out of ISRs in which it has to stay. Any other node replaces the dead controller.
-     */
+    /** The controller deregisters a dead broker, unless all nodes see the reports on it; any other node replaces the dead controller. */
     private void replace(PeerWatch.Dead dead) {
         if (activeTerm != null) {
             timeline.replacesLeaders(activeTerm.term(), dead);
-            if (dead.sign() != PeerWatch.Sign.SILENCE && !peers.knowsKafkaBroker()) {
-                ports.store().deregisterDeadBroker(activeTerm.term(), dead.brokerId(), dead.brokerEpoch());
+            if (dead.sign() != PeerWatch.Sign.SILENCE) {
+                deregistrations.died(activeTerm.term(), dead);
             }
         } else if (peers.isOfLastRegistration(dead)) {
             candidate.replaceIfController(dead, status.knownEpoch());

@@ -5,11 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.StoreEvent;
+import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionState;
 import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicId;
+import io.regent.metadata.TopicImage;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** How a node acts on a report that another node's process is dead, and when it revokes the death. */
@@ -66,30 +74,41 @@ class DeadPeerTest extends PeerFixture {
         assertThat(store.removedControllers).isEmpty();
     }
 
-    @Test
-    void besideAKafkaBrokerTheControllerLeavesTheRegistrationOfADeadBroker() {
-        becomeActive();
-        deliver(new StoreEvent.BrokersObserved(
-                List.of(broker(1, epochOf(1)), GivenBrokers.broker(2, epochOf(2)), broker(3, epochOf(3)))));
-
-        die(3);
-
-        assertThat(suspected()).containsExactly(3);
-        assertThat(store.deregistered).isEmpty();
+    /** Broker 3 shares an ISR with broker 1, and broker 2 has no replica. */
+    private void becomeActiveAfterSeeingKafkaBroker4() {
+        deliver(new StoreEvent.BrokersObserved(List.of(broker(1, epochOf(1)), GivenBrokers.broker(4, 50))));
+        deliver(observed(1, 2, 3));
+        Replicas replicas = Replicas.of(1, 3);
+        TopicImage topic = TopicImage.of(
+                "orders",
+                new TopicId(1, 1),
+                Map.of(),
+                0,
+                new Assignment[] {Assignment.of(replicas)},
+                new PartitionState[] {PartitionState.first(1, replicas, 0)});
+        ClusterImage image = ClusterImage.of(brokers(1, 2, 3), List.of(topic), Set.of());
+        deliver(new StoreEvent.Elected(TERM), new StoreEvent.Loaded(TERM, image, new TreeMap<>(), List.of()));
     }
 
     @Test
-    void aKafkaBrokerThatIsAwayCountsUntilRegentHasTakenItsPlace() {
-        becomeActive();
-        deliver(new StoreEvent.BrokersObserved(List.of(broker(1, epochOf(1)), GivenBrokers.broker(4, 50))));
-        deliver(observed(1, 2, 3));
-        die(3);
-        assertThat(store.deregistered).isEmpty();
+    void whereKafkasControllerMayFollowADeadBrokerIsDeregisteredOnlyIfItSharesNoIsr() {
+        becomeActiveAfterSeeingKafkaBroker4();
 
-        deliver(observed(1, 2, 3, 4));
+        die(3);
         die(2);
 
+        assertThat(suspected()).containsExactly(2, 3);
         assertThat(store.deregistered).containsExactly(2);
+    }
+
+    @Test
+    void aKafkaBrokerThatRegentHasReplacedDelaysNoDeregistration() {
+        becomeActiveAfterSeeingKafkaBroker4();
+        deliver(observed(1, 2, 3, 4));
+
+        die(3);
+
+        assertThat(store.deregistered).containsExactly(3);
     }
 
     @Test

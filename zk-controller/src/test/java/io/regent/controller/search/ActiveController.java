@@ -191,7 +191,8 @@ final class ActiveController {
     }
 
     private boolean deregisters(Node observer, Node node) {
-        return node.isRegent() && hasSeenDie(observer, node) && !observer.knowsKafkaBroker;
+        boolean sharesIsr = state.isr().size() > 1 && state.isr().contains(node.id);
+        return node.isRegent() && hasSeenDie(observer, node) && !(observer.knowsKafkaBroker && sharesIsr);
     }
 
     private Event.BrokersObserved observe(Node observer) {

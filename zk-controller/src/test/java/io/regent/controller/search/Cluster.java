@@ -250,19 +250,12 @@ final class Cluster {
         }
     }
 
-    /** A Regent broker does not wait for its old session if no controller can miss its restart, or Regent's has taken its roles. */
+    /** A Regent broker does not wait for its old session if the controller that handles its restart is sure to be Regent's. */
     private boolean mayRegisterEarly(Node node) {
         return node.isRegent()
                 && (setup.isControllerOnly(node.id)
                         || (!hasKafkaBroker() && controller.hasRecord())
-                        || (controller.hasRecord() && !hasRole(node))
                         || (node.isDeregistered && controller.term().isPresent()));
-    }
-
-    /** Whether a controller that misses the node's restart would trust its log. */
-    private boolean hasRole(Node node) {
-        return state().leader() == node.id
-                || (state().isr().contains(node.id) && state().isr().size() > 1);
     }
 
     private boolean hasKafkaBroker() {

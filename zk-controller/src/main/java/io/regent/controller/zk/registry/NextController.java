@@ -15,16 +15,11 @@ import java.util.concurrent.CompletableFuture;
 /**
  * What a restarted broker can tell about the controller that follows if the active one is dead too.
  *
- * @param followsRegents whether a next term of Regent's would remember which registrations were handled
- * @param mayBeKafkas whether a broker of Apache Kafka is registered
+ * @param noticesRestart whether it is sure to be Regent's and to remember which registrations were handled. Any other controller sees
+ *     only the new registration, and lets the broker keep its roles although its logs may have lost records
  * @param hasOtherBrokers whether any other broker is registered
  */
-record NextController(boolean followsRegents, boolean mayBeKafkas, boolean hasOtherBrokers) {
-
-    /** A controller that does not sees only the new registration, and lets the broker keep its roles although its logs may have lost records. */
-    boolean noticesRestart() {
-        return followsRegents && !mayBeKafkas;
-    }
+record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
 
     /** Session's thread only. */
     static CompletableFuture<NextController> read(ZkHandle handle, int brokerId) {
@@ -34,7 +29,10 @@ record NextController(boolean followsRegents, boolean mayBeKafkas, boolean hasOt
                         .thenCombine(
                                 series,
                                 (allRegent, terms) -> new NextController(
-                                        terms.isFirst() || terms.inherited().isKept(), !allRegent, !others.isEmpty())));
+                                        allRegent
+                                                && (terms.isFirst()
+                                                        || terms.inherited().isKept()),
+                                        !others.isEmpty())));
     }
 
     private static CompletableFuture<List<Znode>> otherBrokers(ZkHandle handle, int brokerId) {

@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>If it stored a lock that this process holds, it is dead. Its registration is replaced at once if the {@link NextController}
- *       notices the restart, or as soon as Regent's controller has left the broker none of its {@link StoredRoles}. Otherwise this
- *       process waits for the end of that session, however long it takes.
+ *       notices the restart. Otherwise this process waits for the end of that session, however long it takes.
  *   <li>If another process listens at its address, it is running or paused, and the id is taken.
  *   <li>Otherwise it may be either, as after a reboot. Its session gets the time in which that of a dead process ends, and then the id
  *       is taken.
@@ -116,8 +115,7 @@ final class Succession {
         Znode other = latest.get();
         if ((isStarting || other.czxid() < ownEpoch) && isDead(others.withLocks(other))) {
             if (isBroker() && others.registration().isPresent()) {
-                return NextController.read(handle, self.id())
-                        .thenCompose(next -> afterDeath(handle, self.id(), next, other));
+                return NextController.read(handle, self.id()).thenApply(next -> afterDeath(next, other));
             }
             return isBroker() && isStarting
                     ? afterRegistration(handle, self.id())
@@ -189,19 +187,10 @@ final class Succession {
         return FREE;
     }
 
-    private CompletableFuture<Verdict> afterDeath(
-            ZkHandle handle, int brokerId, NextController next, Znode registration) {
+    private Verdict afterDeath(NextController next, Znode registration) {
         if (next.noticesRestart()) {
-            return CompletableFuture.completedFuture(replace(registration));
+            return replace(registration);
         }
-        if (!next.followsRegents()) {
-            return CompletableFuture.completedFuture(awaitDead(registration));
-        }
-        return readRoles(handle, brokerId)
-                .thenApply(remaining -> remaining.isEmpty() ? replace(registration) : awaitDead(registration));
-    }
-
-    private Verdict awaitDead(Znode registration) {
         if (begin(Awaited.SESSION_OF_DEAD_PROCESS)) {
             LOG.warn(
                     "An earlier process of this broker has left {}. The broker waits until the ZooKeeper session of that"
@@ -239,19 +228,13 @@ final class Succession {
             if (next.noticesRestart() || !next.hasOtherBrokers()) {
                 return CompletableFuture.completedFuture(FREE);
             }
-            return readRoles(handle, brokerId).thenApply(this::awaitController);
-        });
-    }
-
-    private CompletableFuture<List<PartitionId>> readRoles(ZkHandle handle, int brokerId) {
-        StoredRoles stored = new StoredRoles(handle, brokerId);
-        return roles.map(stored::among).orElseGet(stored::all).thenApply(remaining -> {
-            roles = Optional.of(remaining);
-            return remaining;
+            StoredRoles stored = new StoredRoles(handle, brokerId);
+            return roles.map(stored::among).orElseGet(stored::all).thenApply(this::awaitController);
         });
     }
 
     private Verdict awaitController(List<PartitionId> remaining) {
+        roles = Optional.of(remaining);
         if (remaining.isEmpty()) {
             return FREE;
         }

@@ -212,26 +212,12 @@ class SuccessionTest {
     @Test
     void besideAKafkaBrokerARestartWaitsForTheOldSessionWithoutALimit() throws Exception {
         registerKafkaBroker();
-        zk.createTopic("orders", "[1]", 1, "[1]");
         String mark = leaveRegistration();
 
         Node restarted = startBroker(HERE, SHORT_MS);
 
         restarted.assertWaits();
         endSession(mark);
-        assertThat(restarted.epoch()).isPositive();
-    }
-
-    @Test
-    void besideAKafkaBrokerARestartReplacesItsRegistrationWhenRegentsControllerHasTakenItsRoles() throws Exception {
-        registerKafkaBroker();
-        zk.createTopic("orders", "[1,2]", 1, "[1,2]");
-        leaveRegistration();
-        Node restarted = startBroker(HERE, FOREVER_MS);
-        restarted.assertWaits();
-
-        setState(2, "[2]");
-
         assertThat(restarted.epoch()).isPositive();
     }
 

@@ -15,8 +15,15 @@ final class SharedCluster {
     /** Something that happens to a copy of a cluster. Equal actions must do the same. */
     interface Action extends BiConsumer<Cluster, Choices> {}
 
+    private record Forget() implements Action {
+        @Override
+        public void accept(Cluster cluster, Choices choices) {
+            cluster.forgetChecked();
+        }
+    }
+
     private static final Action RECOVER = Cluster::recover;
-    private static final Action FORGET = (cluster, choices) -> cluster.forgetChecked();
+    private static final Action FORGET = new Forget();
 
     /** All states of a search, by fingerprint. */
     private final Map<Long, SharedCluster> all;

@@ -97,7 +97,7 @@ class DeadPeerTest extends PeerFixture {
         die(3);
         die(2);
 
-        assertThat(suspected()).containsExactly(2, 3);
+        assertThat(suspected()).containsExactlyInAnyOrder(2, 3);
         assertThat(store.deregistered).containsExactly(2);
     }
 

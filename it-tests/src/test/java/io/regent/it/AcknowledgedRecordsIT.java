@@ -43,6 +43,7 @@ class AcknowledgedRecordsIT {
     }
 
     /** Without proxies each death is noticed at once. The brokers that return wait for the session of the dead controller. */
+    @Tag("thorough")
     @Test
     void deathsInQuickSuccessionLoseNothingThoughTheLastLosesItsTail() throws Exception {
         try (ItCluster direct = ItCluster.start(3, Map.of("zookeeper.session.timeout.ms", "6000"))) {

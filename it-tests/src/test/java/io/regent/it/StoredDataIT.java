@@ -19,6 +19,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +84,7 @@ class StoredDataIT {
         return (znode[1].equals("EMPTY") ? "" : znode[1]).getBytes(StandardCharsets.UTF_8);
     }
 
+    @Tag("thorough")
     @Test
     void regentClusterKeepsTheBrokersPortsAndOverridesOfItsDirectory() throws Exception {
         String dir = "--dir=" + directory;

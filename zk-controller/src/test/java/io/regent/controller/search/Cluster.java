@@ -445,7 +445,7 @@ final class Cluster {
                 .orElse(Service.NONE);
     }
 
-    private boolean isFenced(Node leader) {
+    boolean isFenced(Node leader) {
         return leader.successors != 0
                 && leader.role.isr().stream().anyMatch(id -> (leader.successors & (1 << id)) != 0);
     }

@@ -22,8 +22,7 @@ enum Property {
     KEEPS_ACKS_1_THROUGH_CLEAN_STOPS("an acks=1 record that Kafka keeps is lost, although all stops were clean") {
         @Override
         boolean isViolated(Trial now) {
-            int lost = now.regent().lost() & now.acksOne().orElse(0);
-            return lost != 0 && now.kafka().recovered().stream().allMatch(kafka -> (lost & kafka.replicated()) != 0);
+            return now.kafka().keepsAnyOf(now.regent().lost() & now.acksOne().orElse(0));
         }
     },
 
@@ -110,10 +109,11 @@ enum Property {
 
     /**
      * Whether the leader is behind a cut, and a further failure keeps it there: no controller of Regent's is left, its successor has
-     * crashed, or it has restarted and was preferred to an unclean election.
+     * crashed, or it has restarted and was preferred to an unclean election. That never excuses a closed fence under Kafka's controller.
      */
     private static boolean isStrandedBehindCut(Cluster regent, Node leader) {
         return leader.isCut
+                && !(regent.controller().isKafkas() && regent.isFenced(leader))
                 && (regent.controller().term().isEmpty()
                         || hasDoubtfulReplica(regent)
                         || (regent.setup().unclean() && !leader.role.exists()));

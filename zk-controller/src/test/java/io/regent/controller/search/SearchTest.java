@@ -1,5 +1,7 @@
 package io.regent.controller.search;
 
+import static io.regent.controller.search.BrokerRules.KAFKA_3_9;
+import static io.regent.controller.search.BrokerRules.REGENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -50,16 +52,38 @@ class SearchTest {
         assertFindsNothing(setup -> setup.nodes().size() == 4);
     }
 
+    /** Two logs can diverge only if each has a record of its own. */
+    @Tag("thorough")
+    @Test
+    void noHistoryOfDivergingLogsIsWorseThanKafkas() throws Exception {
+        Setup regent = new Setup(List.of(REGENT, REGENT, REGENT), 2, 1, false, Setup.Variant.USUAL);
+        Set<Step.Kind> kinds = EnumSet.of(Step.Kind.KILL, Step.Kind.ELECT_PREFERRED);
+        assertFindsNothing(regent::equals, new Search.Bounds(4, 3, kinds));
+    }
+
+    @Tag("thorough")
+    @Test
+    void noHistoryOfMaintenanceInAMixedClusterIsWorseThanKafkas() throws Exception {
+        Setup mixed = new Setup(List.of(KAFKA_3_9, REGENT, REGENT), 2, 2, false, Setup.Variant.USUAL);
+        Set<Step.Kind> kinds = EnumSet.of(Step.Kind.STOP, Step.Kind.MOVE_CONTROLLER, Step.Kind.CHANGE_MIN_ISR);
+        assertFindsNothing(mixed::equals, new Search.Bounds(5, 2, kinds));
+    }
+
     @Test
     void someSetupIsSearched() {
         assertThat(chosen()).as("the setups that match \"%s\"", SETUPS).isNotEmpty();
     }
 
     private static void assertFindsNothing(Predicate<Setup> group) throws InterruptedException, ExecutionException {
+        assertFindsNothing(group, new Search.Bounds(FAULTS, RECORDS, kinds()));
+    }
+
+    private static void assertFindsNothing(Predicate<Setup> group, Search.Bounds bounds)
+            throws InterruptedException, ExecutionException {
         List<Search.Violation> shortest = new ArrayList<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             List<Callable<Optional<Search.Violation>>> searches = chosen().filter(group)
-                    .<Callable<Optional<Search.Violation>>>map(setup -> () -> shortestViolation(setup))
+                    .<Callable<Optional<Search.Violation>>>map(setup -> () -> shortestViolation(setup, bounds))
                     .toList();
             for (Future<Optional<Search.Violation>> result : threads.invokeAll(searches)) {
                 result.get().ifPresent(shortest::add);
@@ -68,11 +92,12 @@ class SearchTest {
         assertThat(shortest).as("the shortest violation of each setup").isEmpty();
     }
 
-    private static Optional<Search.Violation> shortestViolation(Setup setup) {
-        Search search = new Search(setup, new Search.Bounds(FAULTS, RECORDS, kinds()));
+    private static Optional<Search.Violation> shortestViolation(Setup setup, Search.Bounds bounds) {
+        Search search = new Search(setup, bounds);
         List<Search.Violation> violations = search.run();
         System.out.printf(
-                "%d faults, %s: %d states, %d violations%n", FAULTS, setup, search.states(), violations.size());
+                "%d faults, %s: %d states, %d violations%n",
+                bounds.faults(), setup, search.states(), violations.size());
         return violations.stream().findFirst();
     }
 

@@ -215,7 +215,11 @@ record Trial(
                 && next.clusters().stream()
                         .noneMatch(each ->
                                 each.state().leader() == regentAfter.state().leader());
-        return isAhead || servesFirst || seesSessionEndFirst || handsOver || hasOtherLeader ? next.with(outcome) : next;
+        boolean hasDiverged = isAhead || servesFirst || seesSessionEndFirst || handsOver || hasOtherLeader;
+        // A run of Kafka that continues from Regent's state would share its loss, and so excuse it.
+        boolean losesAlone =
+                next.keepsAnyOf(regentAfter.lost() & acksOneAfter(step).orElse(0));
+        return hasDiverged && !losesAlone ? next.with(outcome) : next;
     }
 
     /** The shadow's controller moves to the node of Regent's, and a registration that Regent's removes ends there too. */

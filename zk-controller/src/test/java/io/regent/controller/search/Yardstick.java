@@ -83,6 +83,11 @@ record Yardstick(List<SharedCluster> states) {
         return recovered;
     }
 
+    /** Whether each run of Kafka has one of these records in its whole ISR after it has recovered. */
+    boolean keepsAnyOf(int records) {
+        return records != 0 && recovered().stream().allMatch(kafka -> (records & kafka.replicated()) != 0);
+    }
+
     /** Whether Kafka has elected a replica that may lack acknowledged records, will when the sessions have ended, or trusts one. */
     boolean canLose() {
         return clusters().stream().anyMatch(Cluster::hasMissedDamage)

@@ -73,6 +73,7 @@ final class LogElection {
         Replicas incumbents = incumbents(contest, ordered);
         Optional<Integer> winner = contest.winner(incumbents, live.without(incumbents));
         Replicas absent = members.isEmpty() ? Replicas.NONE : replicas.without(live);
+        Replicas overdue = winner.map(best -> overdue(contest, best)).orElse(Replicas.NONE);
 
         if (!absent.isEmpty() && !ordered && !builder.edit().comparisons().hasExpired(begun.sinceTick())) {
             winner.ifPresent(best -> addToIsr(live.filter(id -> contest.haveSameLog(id, best))));
@@ -82,12 +83,9 @@ final class LogElection {
                     + " may lack acknowledged records, as after a crash.");
         } else if (winner.isEmpty()) {
             builder.continueComparison(partition, contest.comparison());
-        } else if (!ordered
-                && contest.hasTimedOut(winner.get())
-                && !members.isEmpty()
-                && !kafkaIsr.contains(winner.get())) {
+        } else if (!ordered && !overdue.isEmpty()) {
             builder.continueComparison(partition, contest.comparison());
-            warnOfWait("broker " + winner.get() + " responds");
+            warnOfWait("broker " + overdue.get(0) + " responds");
         } else {
             warnOfUnseen(winner.get(), absent.union(live.filter(contest::hasTimedOut)));
             elect(winner.get(), !state.isr().contains(incumbents.get(0)));
@@ -102,8 +100,21 @@ final class LogElection {
         Replicas responsive = live.filter(id -> !contest.hasTimedOut(id));
         Replicas favourites = members.filter(responsive::contains)
                 .union(ordered ? Replicas.NONE : members)
-                .union(kafkaMembers.filter(responsive::contains));
-        return favourites.isEmpty() ? Replicas.of(responsive.union(live).get(0)) : favourites;
+                .union(kafkaMembers.filter(responsive::contains))
+                .union(ordered ? Replicas.NONE : kafkaMembers);
+        Replicas others = ordered ? responsive.union(live) : live;
+        return favourites.isEmpty() ? Replicas.of(others.get(0)) : favourites;
+    }
+
+    /** The brokers of which one has to respond first, since the timer would otherwise elect a replica that Kafka would not. */
+    private Replicas overdue(LogContest contest, int winner) {
+        if (members.isEmpty() || kafkaIsr.contains(winner)) {
+            return Replicas.NONE;
+        }
+        if (contest.hasTimedOut(winner)) {
+            return Replicas.of(winner);
+        }
+        return kafkaMembers.stream().allMatch(contest::hasTimedOut) ? kafkaMembers : Replicas.NONE;
     }
 
     /** What the first two stages wait for; empty if they are passed. */

@@ -164,6 +164,11 @@ final class Convergence {
         return canLead(id, partition) || (node.isRegistered() && node.ignoresControllers());
     }
 
+    /** A broker that refuses all controllers never learns that it is elected. */
+    private boolean wouldServe(int id, PartitionId partition) {
+        return canLead(id, partition) && !world.nodes().get(id).ignoresControllers();
+    }
+
     private boolean isGoing(String topic) {
         return znodes.get(DeleteTopicsZnode.path(topic)).isPresent();
     }
@@ -182,13 +187,13 @@ final class Convergence {
     }
 
     /**
-     * The members of the ISR that have crashed, if none of the ISR that Apache Kafka would have can lead: the partition has no leader
+     * The members of the ISR that have crashed, if none of the ISR that Apache Kafka would have can serve: the partition is not served
      * there either. The exhaustive search checks that the controller is right about that ISR.
      */
     private Replicas awaitingOthers(PartitionId partition, PartitionState state) {
         return world.activeController()
                 .map(active -> active.loop().status().image().claims(partition))
-                .filter(claims -> claims.kafkaIsr(state).stream().noneMatch(id -> canLead(id, partition)))
+                .filter(claims -> claims.kafkaIsr(state).stream().noneMatch(id -> wouldServe(id, partition)))
                 .map(LeaderClaims::doubtful)
                 .orElse(Replicas.NONE);
     }

@@ -46,6 +46,20 @@ final class ClaimWrites {
         this.unwritten = new TreeSet<>(after.storesClaims() ? delta.claimGroups() : Set.of());
     }
 
+    /** Deletes the znodes from before a term of another controller, whose claims are void. Called before any entry is added. */
+    List<Write> deleteVoid() {
+        List<Write> deletes = new ArrayList<>();
+        if (!before.knownBrokers().isKept()) {
+            for (PartitionGroup group : unwritten) {
+                if (before.hasClaims(group) && before.claims(group).isEmpty()) {
+                    deletes.add(new Write.Delete(LeaderClaimsZnode.path(group), Write.ANY_VERSION));
+                    exists.put(group, false);
+                }
+            }
+        }
+        return deletes;
+    }
+
     /** Whether the partition's entry must be written: its claims have changed, or the state that they belong to. */
     boolean concerns(PartitionId partition) {
         LeaderClaims claims = after.claims(partition);

@@ -75,7 +75,7 @@ public final class Commits implements Iterator<Commit> {
                 : Integer.MAX_VALUE;
         this.parts = Stream.of(
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
-                        Stream.<Runnable>of(() -> put(ZnodeChanges.ofKnownBrokersExcept(restarted, delta))),
+                        Stream.<Runnable>of(() -> addKnownBrokersExcept(restarted)),
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofFormerOrders(delta), notifications.none())),
                         delta.topics().stream().<Runnable>map(name -> () -> addTopic(name)),
                         delta.topics().stream().<Runnable>map(name -> () -> addPartitions(name, false)),
@@ -113,6 +113,19 @@ public final class Commits implements Iterator<Commit> {
             throw new NoSuchElementException("the decision has no more commits");
         }
         return made.remove();
+    }
+
+    /** The next term trusts all claims that it finds beside this term's known brokers, so void claims are deleted first. */
+    private void addKnownBrokersExcept(Set<Integer> restarted) {
+        List<Write> known = ZnodeChanges.ofKnownBrokersExcept(restarted, delta);
+        List<Write> deletes = claims.deleteVoid();
+        if (deletes.isEmpty()) {
+            put(known);
+        } else {
+            deletes.forEach(delete -> put(List.of(delete)));
+            close();
+            add(new Commit(known, notifications.none(), false, false, true));
+        }
     }
 
     private void addTopic(String name) {

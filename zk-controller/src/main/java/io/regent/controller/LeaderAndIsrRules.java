@@ -9,6 +9,7 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntPredicate;
 
 /**
  * Decides the leader, the ISR and the claims of one partition from the brokers that are live, suspected, restarted or gone. Pure; used
@@ -31,7 +32,7 @@ final class LeaderAndIsrRules {
     /** The members of the ISR that are still replicas. */
     private final Replicas members;
 
-    /** @param image has the step's brokers; the partition, which has a state, is read from the builder */
+    /** @param image has the step's brokers and the topic's settings; the partition is read from the builder */
     LeaderAndIsrRules(DecisionBuilder builder, ClusterImage image, Restarts restarts, PartitionId partition) {
         this.builder = builder;
         this.image = image;
@@ -43,7 +44,23 @@ final class LeaderAndIsrRules {
         this.members = state.isr().filter(replicas::contains);
     }
 
-    /** Changes the state and the claims where they need it. If no leader is left, a {@link LogElection} has to follow. */
+    /** Gives the partition its first state, if a replica may lead. Kafka's first ISR would also have the suspected replicas. */
+    void create() {
+        Replicas ordered = image.marks().leaderOrder(replicas);
+        IntPredicate eligible = id -> image.isReplicaEligible(id, partition);
+        LeaderElection.first(ordered, eligible).ifPresent(first -> {
+            Replicas suspected = ordered.filter(image::isSuspected);
+            if (suspected.isEmpty()) {
+                builder.elect(partition, first);
+                return;
+            }
+            Replicas kafkaIsr = first.isr().union(suspected);
+            Replicas isr = acceptsWritesWith(first.leader(), first.isr()) ? first.isr() : kafkaIsr;
+            set(first.leader(), isr, kafkaIsr, first.reason());
+        });
+    }
+
+    /** Changes the existing state and the claims where they need it. If no leader is left, a {@link LogElection} has to follow. */
     void apply() {
         boolean mayStay = members.contains(state.leader()) && !claims.doubtful().contains(state.leader());
         if (mayStay && isOnline(state.leader())) {

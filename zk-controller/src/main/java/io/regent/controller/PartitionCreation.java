@@ -133,8 +133,7 @@ record PartitionCreation(Term term) {
         for (Replicas replicas : added) {
             PartitionId partition = new PartitionId(topic, number++);
             builder.edit().setAssignment(partition, Assignment.of(replicas));
-            LeaderElection.first(now.marks().leaderOrder(replicas), id -> now.isReplicaEligible(id, partition))
-                    .ifPresent(first -> builder.elect(partition, first));
+            new LeaderAndIsrRules(builder, now, Restarts.NONE, partition).create();
         }
     }
 

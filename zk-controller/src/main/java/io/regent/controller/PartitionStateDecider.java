@@ -52,8 +52,7 @@ final class PartitionStateDecider {
             return;
         }
         if (!state.exists()) {
-            LeaderElection.first(leaderOrder(replicas), eligible(partition))
-                    .ifPresent(first -> builder.elect(partition, first));
+            new LeaderAndIsrRules(builder, image, restarts, partition).create();
         } else {
             decideLeaderAndIsr(partition);
         }
@@ -125,8 +124,7 @@ final class PartitionStateDecider {
             return;
         }
         if (!state.exists()) {
-            LeaderElection.first(leaderOrder(replicas), eligible(partition))
-                    .ifPresent(first -> builder.elect(partition, first));
+            new LeaderAndIsrRules(builder, image, restarts, partition).create();
             return;
         }
         Reason reason = next.isReassigning() ? Reason.REASSIGNING : Reason.REASSIGNED;

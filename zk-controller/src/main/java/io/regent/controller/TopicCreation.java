@@ -199,12 +199,11 @@ record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregis
                                 assignments.toArray(Assignment[]::new),
                                 none)
                         .withProvisionalId(topic.random().id()));
+        // Only a suspected replica makes the first state depend on the new topic's settings.
+        ClusterImage image = now.suspected().isEmpty() ? now : builder.image();
         for (int number = 0; number < assignments.size(); number++) {
             PartitionId partition = new PartitionId(topic.name(), number);
-            LeaderElection.first(
-                            now.marks().leaderOrder(assignments.get(number).replicas()),
-                            id -> now.isReplicaEligible(id, partition))
-                    .ifPresent(first -> builder.elect(partition, first));
+            new LeaderAndIsrRules(builder, image, Restarts.NONE, partition).create();
         }
     }
 }

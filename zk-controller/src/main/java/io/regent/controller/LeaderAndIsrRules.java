@@ -78,8 +78,18 @@ final class LeaderAndIsrRules {
             Replicas kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
             Replicas isr = members.filter(id -> id == state.leader() || kafkaIsr.contains(id));
             set(state.leader(), isr, kafkaIsr, Reason.FOLLOWER_GONE);
+            warnOfSuspectedLeader();
         } else {
             removeLeader();
+        }
+    }
+
+    private void warnOfSuspectedLeader() {
+        Replicas live = replicas.filter(id -> image.isReplicaEligible(id, partition));
+        if (!live.isEmpty()) {
+            builder.warnOfPartition("Partition " + partition + " waits for its suspected leader, broker "
+                    + state.leader() + ", because the brokers " + live + " may lack records or cannot be reached."
+                    + " An unclean election ends the wait, and may lose records.");
         }
     }
 

@@ -14,11 +14,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
 import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 
-/** Compares the settings by which this node would decide as the controller with those of the brokers. Pure. */
+/** Compares the settings by which this node would decide as the controller, or create internal topics, with those of the brokers. Pure. */
 final class SettingChecks {
 
     private static final String UNSET = "unset";
@@ -52,11 +55,16 @@ final class SettingChecks {
             new Setting(
                     ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG, "how often leaders move back"));
 
+    /** A node of any role creates such a topic, and Kafka's brokers cannot coordinate with another number of partitions than their own. */
+    private static final SortedMap<String, String> PARTITION_KEYS = new TreeMap<>(Map.of(
+            Topic.GROUP_METADATA_TOPIC_NAME, GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG,
+            Topic.TRANSACTION_STATE_TOPIC_NAME, TransactionLogConfigs.TRANSACTIONS_TOPIC_PARTITIONS_CONFIG));
+
     private SettingChecks() {}
 
     /** Unclean elections come first. */
     static List<Finding> of(Observation seen) {
-        if (!seen.config().hasControllerRole() || seen.brokers().isEmpty()) {
+        if (seen.brokers().isEmpty()) {
             return List.of();
         }
         List<BrokerSurvey> described = seen.surveys().values().stream()
@@ -64,10 +72,12 @@ final class SettingChecks {
                 .toList();
         List<Finding> findings = new ArrayList<>();
         if (!described.isEmpty()) {
-            SETTINGS.forEach(setting -> compare(setting, seen, described).ifPresent(findings::add));
+            relevant(seen).forEach(setting -> compare(setting, seen, described).ifPresent(findings::add));
         }
         // The survey's own findings name the brokers that did not describe their settings.
-        if (findings.isEmpty() && described.size() == seen.brokers().size()) {
+        if (seen.config().hasControllerRole()
+                && findings.isEmpty()
+                && described.size() == seen.brokers().size()) {
             findings.add(new Finding(
                     "settings-same",
                     Level.INFO,
@@ -77,6 +87,16 @@ final class SettingChecks {
                     ""));
         }
         return findings;
+    }
+
+    private static List<Setting> relevant(Observation seen) {
+        List<Setting> settings = new ArrayList<>(seen.config().hasControllerRole() ? SETTINGS : List.of());
+        PARTITION_KEYS.forEach((topic, key) -> {
+            if (seen.image().flatMap(image -> image.topic(topic)).isEmpty()) {
+                settings.add(new Setting(key, "how many partitions " + topic + " is created with"));
+            }
+        });
+        return settings;
     }
 
     private static Optional<Finding> compare(Setting setting, Observation seen, List<BrokerSurvey> described) {

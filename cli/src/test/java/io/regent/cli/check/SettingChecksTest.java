@@ -45,6 +45,8 @@ class SettingChecksTest {
         "create.topic.policy.class.name, com.example.Policy, WARNING",
         "default.replication.factor, 3, WARNING",
         "num.partitions, 8, WARNING",
+        "offsets.topic.num.partitions, 8, WARNING",
+        "transaction.state.log.num.partitions, 8, WARNING",
         "auto.leader.rebalance.enable, false, WARNING",
         "leader.imbalance.per.broker.percentage, 20, WARNING",
         "leader.imbalance.check.interval.seconds, 30, WARNING"
@@ -96,6 +98,13 @@ class SettingChecksTest {
 
         assertThat(only().level()).isEqualTo(Level.UNKNOWN);
         assertThat(only().message()).contains(UNCLEAN);
+    }
+
+    @Test
+    void internalTopicsAlsoConcernANodeThatCannotBeTheController() {
+        given.with("regent.node.roles", "broker").kafka(1, Map.of("offsets.topic.num.partitions", "8"));
+
+        assertThat(only().key()).contains("offsets.topic.num.partitions");
     }
 
     @Test

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.Signal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +29,7 @@ class RetriedBatchIT {
     private static final Map<String, String> SETTINGS = Map.of(
             "regent.failure.silence.timeout.ms", "0",
             "zookeeper.session.timeout.ms", "12000",
+            "replica.fetch.max.bytes", "1",
             "auto.leader.rebalance.enable", "false",
             "regent.leader.recovery.timeout.ms", "600000");
 
@@ -47,10 +51,9 @@ class RetriedBatchIT {
         cluster.awaitReassigned(topic.name(), List.of(List.of(other, leader)));
         topic.write(100);
 
-        // The other replica misses the batch: the record before it completes the fetch that is waiting.
+        // The other replica misses the batch: its waiting fetch has room only for the record before it.
         cluster.signal(other, Signal.STOP);
         assertThat(topic.offerTo(leader)).isEqualTo(Errors.NONE);
-        Thread.sleep(500);
         MemoryRecords batch = topic.idempotentBatch(100);
         assertThat(topic.send(leader, 1, batch)).isEqualTo(Errors.NONE);
 
@@ -62,6 +65,7 @@ class RetriedBatchIT {
                 .atMost(ItCluster.TIMEOUT)
                 .until(() -> topic.offerTo(other) == Errors.NONE);
         cluster.kill(other);
+        assertThat(logBytes(other, topic)).as("the log without the batch").isLessThan(logBytes(leader, topic));
         cluster.signal(leader, Signal.CONT);
 
         cluster.awaitState("the first leader again", topic.name(), state -> state.leader() == leader);
@@ -73,6 +77,11 @@ class RetriedBatchIT {
         cluster.startSupervised(leader, other);
 
         topic.assertHealsWithoutLoss();
+    }
+
+    private long logBytes(int broker, NumberedTopic topic) throws IOException {
+        Path logDir = cluster.local().files().logDir(NodeName.broker(broker), 1);
+        return Files.size(logDir.resolve(topic.name() + "-0").resolve("00000000000000000000.log"));
     }
 
     /** An admin client could wait for the paused broker. */

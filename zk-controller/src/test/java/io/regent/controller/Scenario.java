@@ -188,6 +188,10 @@ final class Scenario {
                                 .map(Reason::name)
                                 .collect(Collectors.toSet()))
                         .contains(words.second());
+            case "only-because" ->
+                assertThat(decision.changes())
+                        .extracting(Decision.Change::reason)
+                        .containsOnly(Reason.valueOf(words.second()));
             case "orders" -> assertThat(image.requestedReassignments()).contains(words.targets());
             case "warning" ->
                 assertThat(decision.followUps().warnings())

@@ -90,7 +90,8 @@ public final class ConfigFeeds {
     }
 
     public TopicConfigFeed topicSettings(LogManager logs) {
-        TopicConfigFeed topics = new TopicConfigFeed(ConfigReader.of(reads, Runnable::run), reader, logs);
+        TopicConfigFeed topics = new TopicConfigFeed(
+                ConfigReader.of(reads, Runnable::run), reader, executor, cluster::isConnected, logs);
         topics.cache().add(initial.topicConfigs());
         feeds.add(topics.cache());
         return topics;

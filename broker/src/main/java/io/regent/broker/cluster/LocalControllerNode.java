@@ -18,6 +18,7 @@ import io.regent.controller.link.JitWarmUp;
 import io.regent.controller.link.SimulatedTakeover;
 import io.regent.controller.loop.Candidacy;
 import io.regent.controller.loop.ControllerNode;
+import io.regent.controller.loop.LoopStatus;
 import io.regent.controller.loop.NodeSettings;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.transport.ConnectionSecurity;
@@ -240,7 +241,10 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
 
     @Override
     public OptionalInt controllerId() {
-        return node.controllerId();
+        // While this node's session is cut off, a new controller is known only by its requests.
+        LoopStatus seen = node.status();
+        OptionalInt announced = metadata.controllerAfter(seen.knownEpoch());
+        return announced.isPresent() ? announced : seen.controllerId();
     }
 
     @Override
@@ -262,7 +266,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /** The address of the active controller on this listener; empty if there is none or it is not known here. */
     public Optional<Node> activeController(ListenerName listener) {
         MetadataSnapshot now = metadata.current();
-        OptionalInt holder = node.controllerId();
+        OptionalInt holder = controllerId();
         OptionalInt id = holder.isPresent() ? holder : now.controllerId();
         if (id.isEmpty()) {
             return Optional.empty();

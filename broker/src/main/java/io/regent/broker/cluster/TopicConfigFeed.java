@@ -1,17 +1,23 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.log.manager.NewLogOverrides;
+import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class TopicConfigFeed implements EntityConfigCache.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(TopicConfigFeed.class);
-    /** How long opening a log may block on ZooKeeper. */
-    private static final long READ_TIMEOUT_MS = 5_000;
+    /** How long creating a log may block on ZooKeeper. The controller's next request, which may be a failover, waits as long. */
+    private static final long READ_WAIT_MS = 200;
+
     /** How long the result of a read is reused: a request of the controller lists all partitions of a topic in a row. */
     private static final long MEMO_MS = 1_000;
 
@@ -33,23 +40,36 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
             TopicConfig.RETENTION_MS_CONFIG, "-1",
             TopicConfig.RETENTION_BYTES_CONFIG, "-1");
 
-    private record Memo(String topic, long atNs) {
-        boolean holds() {
-            return System.nanoTime() - atNs < TimeUnit.MILLISECONDS.toNanos(MEMO_MS);
+    /** A read for a new log. It never fails: its result is empty if ZooKeeper has no readable configuration. */
+    private record Read(String topic, long atNs, CompletableFuture<Optional<VersionedConfig>> config) {
+        boolean isReusableFor(String wanted) {
+            boolean foundNothing = config.isDone() && config.join().isEmpty();
+            return topic.equals(wanted)
+                    && !foundNothing
+                    && System.nanoTime() - atNs < TimeUnit.MILLISECONDS.toNanos(MEMO_MS);
         }
     }
 
     private final ConfigReader direct;
     private final LogManager logs;
     private final EntityConfigCache cache;
-    private volatile Optional<Memo> lastRead = Optional.empty();
-    private volatile Optional<Memo> lastFailure = Optional.empty();
+    private final Executor executor;
+    private final BooleanSupplier connected;
+    private volatile Optional<Read> lastRead = Optional.empty();
+
+    /** The last read that took too long. No log waits for ZooKeeper until it is complete. */
+    private volatile CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
 
     /**
-     * @param direct completes its futures without the executor of {@code reader}. The thread that opens a log holds a lock for
-     *     which that executor may be waiting
+     * @param direct completes its futures without {@code executor}. The thread that opens a log holds a lock for which that
+     *     executor may be waiting
+     * @param executor applies changes one after the other, and completes the futures of {@code reader}
+     * @param connected whether the session has a connection to ZooKeeper
      */
-    TopicConfigFeed(ConfigReader direct, ConfigReader reader, LogManager logs) {
+    TopicConfigFeed(
+            ConfigReader direct, ConfigReader reader, Executor executor, BooleanSupplier connected, LogManager logs) {
+        this.executor = executor;
+        this.connected = connected;
         this.direct = direct;
         this.logs = logs;
         this.cache = new EntityConfigCache(EntityType.TOPICS, reader, this);
@@ -71,37 +91,67 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         return properties(known.get());
     }
 
-    /** The overrides for a log that is being created. */
-    public Properties forNewLog(String topic) {
-        if (lastRead.filter(read -> read.topic.equals(topic) && read.holds()).isPresent() || isReadNow(topic)) {
-            return cache.lastKnown(topic).map(TopicConfigFeed::properties).orElseGet(() -> untilKnown(topic));
+    /** The overrides for a log that is being created. They are provisional unless ZooKeeper responds promptly. */
+    public NewLogOverrides forNewLog(String topic) {
+        Read read = lastRead.filter(last -> last.isReusableFor(topic))
+                .orElseGet(() -> new Read(topic, System.nanoTime(), read(topic)));
+        lastRead = Optional.of(read);
+        if (connected.getAsBoolean() && overdue.isDone()) {
+            awaitBriefly(read);
         }
-        return untilKnown(topic);
+        if (!read.config.isDone()) {
+            return new NewLogOverrides(untilKnown(topic), read.config.thenRunAsync(() -> applyLate(read), executor));
+        }
+        return NewLogOverrides.of(
+                overridesAfter(read).map(TopicConfigFeed::properties).orElseGet(() -> untilKnown(topic)));
     }
 
-    private boolean isReadNow(String topic) {
-        if (lastFailure.filter(Memo::holds).isPresent()) {
-            return false;
-        }
-        try {
-            VersionedConfig read = direct.read(EntityType.TOPICS, Set.of(topic))
-                    .get(READ_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                    .get(topic);
-            if (read != null && read.exists()) {
-                cache.add(Map.of(topic, read));
-                lastRead = Optional.of(new Memo(topic, System.nanoTime()));
-                return true;
+    /** Repeats the read for as long as ZooKeeper is unreachable. Each attempt lasts for the connection timeout. */
+    private CompletableFuture<Optional<VersionedConfig>> read(String topic) {
+        CompletableFuture<Optional<VersionedConfig>> result = new CompletableFuture<>();
+        attempt(topic, result);
+        return result;
+    }
+
+    private void attempt(String topic, CompletableFuture<Optional<VersionedConfig>> result) {
+        var unused = direct.read(EntityType.TOPICS, Set.of(topic)).whenComplete((read, failure) -> {
+            if (failure == null) {
+                result.complete(Optional.ofNullable(read.get(topic)).filter(VersionedConfig::exists));
+            } else if (Errors.maybeUnwrapException(failure) instanceof ZkUnreachableException) {
+                LOG.warn(
+                        "Cannot read the configuration of topic {}; its new partitions reject writes until ZooKeeper responds",
+                        topic);
+                attempt(topic, result);
+            } else {
+                LOG.warn(
+                        "Cannot read the configuration of topic {}; retention and compaction of its new logs are suspended until a retry succeeds",
+                        topic,
+                        failure);
+                result.complete(Optional.empty());
             }
+        });
+    }
+
+    private void awaitBriefly(Read read) {
+        try {
+            read.config.get(READ_WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn(
-                    "Cannot read the configuration of topic {}; retention and compaction of its new logs are suspended until a retry succeeds",
-                    topic,
-                    e);
-            lastFailure = Optional.of(new Memo(topic, System.nanoTime()));
+            overdue = read.config;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return false;
+    }
+
+    private void applyLate(Read read) {
+        overridesAfter(read).ifPresent(overrides -> logs.updateConfig(read.topic, properties(overrides)));
+    }
+
+    /** The overrides that a complete read has found, or newer ones from the cache. */
+    private Optional<Map<String, String>> overridesAfter(Read read) {
+        return read.config.join().map(config -> {
+            cache.add(Map.of(read.topic, config));
+            return cache.lastKnown(read.topic).orElse(config.overrides());
+        });
     }
 
     /** The last known overrides, without those that delete records: they may be from a deleted topic of the same name. */

@@ -2,6 +2,7 @@ package io.regent.broker.metadata;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +31,7 @@ public final class MetadataCache {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
     private final boolean forgetsEarlierTerms;
-    private int controllerEpoch = -1;
+    private volatile int controllerEpoch = -1;
     private volatile MetadataSnapshot current = MetadataSnapshot.EMPTY;
 
     private MetadataCache(boolean forgetsEarlierTerms) {
@@ -55,6 +56,11 @@ public final class MetadataCache {
         return current;
     }
 
+    /** The controller that sent the last update, if its controller epoch is above this one. */
+    public OptionalInt controllerAfter(int epoch) {
+        return controllerEpoch > epoch ? current.controllerId() : OptionalInt.empty();
+    }
+
     /** Listeners must not block: they hold up the controller's request. */
     public void addListener(Listener listener) {
         listeners.add(listener);
@@ -63,10 +69,10 @@ public final class MetadataCache {
     /** @return the partitions that the request deleted */
     public synchronized Set<TopicPartition> update(UpdateMetadataRequest request) {
         boolean isNewTerm = forgetsEarlierTerms && request.controllerEpoch() > controllerEpoch;
-        controllerEpoch = request.controllerEpoch();
         SnapshotUpdate update = new SnapshotUpdate(isNewTerm ? MetadataSnapshot.EMPTY : current);
         MetadataSnapshot next = update.apply(request);
         current = next;
+        controllerEpoch = request.controllerEpoch();
         waits.forEach(wait -> wait.check(next));
         listeners.forEach(listener -> announce(listener, next, update.deleted()));
         return update.deleted();

@@ -336,6 +336,11 @@ public final class Partition {
                 throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
                         + topicPartition + " until the controller confirms that it is still the leader");
             }
+            // The topic's own settings, such as min.insync.replicas, may forbid what the broker's defaults allow.
+            if (context.logs().hasProvisionalConfig(topicPartition)) {
+                throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
+                        + topicPartition + " until it has read the topic's configuration from ZooKeeper");
+            }
             LogAppendInfo info = state.append(records, origin, requiredAcks, guard);
             return new Appended(info, state.leaderEpoch(), state.maybeIncrementHighWatermark());
         } finally {

@@ -1,18 +1,24 @@
 package io.regent.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.replica.TopicTraffic;
+import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.KafkaScheduler;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +58,7 @@ class TopicConfigFeedTest {
         BrokerConfig config =
                 BrokerConfig.fromMap(Map.of("zookeeper.connect", "127.0.0.1:2181", "log.dirs", dir.toString()));
         logs = new LogManager(LogManagerSettings.from(config), Time.SYSTEM, scheduler, traffic);
-        feed = new TopicConfigFeed(reader, reader, logs);
+        feed = new TopicConfigFeed(reader, reader, Runnable::run, () -> true, logs);
     }
 
     @AfterEach
@@ -63,23 +69,54 @@ class TopicConfigFeedTest {
     }
 
     @Test
+    void aLogThatIsCreatedWithoutZooKeeperIsProvisionalUntilItHasItsOverrides() {
+        TopicPartition partition = new TopicPartition("orders", 0);
+        logs.setTopicOverrides(feed::forNewLog);
+
+        PartitionLog log = logs.getOrCreate(partition, Optional.empty(), true);
+        var first = answer;
+        answer = new CompletableFuture<>();
+        first.completeExceptionally(new ZkUnreachableException("no response"));
+
+        assertThat(logs.hasProvisionalConfig(partition)).isTrue();
+        assertThat(log.config().retentionMs).isEqualTo(-1);
+
+        answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
+
+        assertThat(logs.hasProvisionalConfig(partition)).isFalse();
+        assertThat(log.config().retentionMs).isEqualTo(1000);
+    }
+
+    @Test
+    void onlyTheFirstNewLogWaitsForASilentZooKeeper() {
+        // A wait for each topic would take more than three minutes.
+        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
+            for (int topic = 0; topic < 1_000; topic++) {
+                assertThat(feed.forNewLog("topic-" + topic).settled()).isNotDone();
+            }
+        });
+    }
+
+    @Test
     void aNewLogHasTheOverridesOfItsTopic() {
         answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
-        assertThat(feed.forNewLog("orders")).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
+        assertThat(feed.forNewLog("orders").values()).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
     }
 
     @Test
     void aNewLogOfAMissingTopicDeletesNothing() {
         answer.complete(Map.of("orders", new VersionedConfig(Map.of(), false, 1)));
-        assertThat(feed.forNewLog("orders")).containsEntry("retention.ms", "-1").containsEntry("retention.bytes", "-1");
+        assertThat(feed.forNewLog("orders").values())
+                .containsEntry("retention.ms", "-1")
+                .containsEntry("retention.bytes", "-1");
         assertThat(feed.forFoundLog("orders")).containsEntry("retention.ms", "-1");
     }
 
     @Test
-    void whileZooKeeperIsUnreachableALogDeletesNothingAndKeepsItsOtherOverrides() {
+    void afterAFailedReadALogDeletesNothingAndKeepsItsOtherOverrides() {
         feed.cache().add(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
-        answer.completeExceptionally(new IllegalStateException("ZooKeeper is away"));
-        assertThat(feed.forNewLog("orders"))
+        answer.completeExceptionally(new IllegalStateException("the read was denied"));
+        assertThat(feed.forNewLog("orders").values())
                 .containsEntry("retention.ms", "-1")
                 .containsEntry("cleanup.policy", "delete")
                 .containsEntry("min.insync.replicas", "2");

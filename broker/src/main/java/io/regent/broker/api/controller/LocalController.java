@@ -22,7 +22,7 @@ public interface LocalController {
         }
     }
 
-    /** The broker id in {@code /controller}, as far as this node knows. */
+    /** The broker id in {@code /controller} as last read, or that of a later controller that has announced itself. */
     OptionalInt controllerId();
 
     /** Whether a broker may have died a moment ago, so that its partitions are about to get other leaders. */

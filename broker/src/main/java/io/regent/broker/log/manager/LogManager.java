@@ -26,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -63,7 +64,8 @@ public final class LogManager implements AutoCloseable {
     private final LogMetrics metrics = new LogMetrics();
     private final CurrentLogs logs = new CurrentLogs(metrics);
     private final Map<TopicPartition, File> damaged = new ConcurrentHashMap<>();
-    private volatile Function<String, Properties> topicOverrides = topic -> new Properties();
+    private final Map<TopicPartition, CompletableFuture<?>> provisional = new ConcurrentHashMap<>();
+    private volatile Function<String, NewLogOverrides> topicOverrides = topic -> NewLogOverrides.of(new Properties());
     private volatile long previousBrokerEpoch = RegistrationMark.UNCLEAN;
     private volatile LongSupplier brokerEpoch = () -> -1;
 
@@ -118,12 +120,14 @@ public final class LogManager implements AutoCloseable {
      * @param failureListener is notified of directories that go offline from now on
      */
     public void startup(Function<String, Properties> topicOverrides, LogDirFailureListener failureListener) {
-        this.topicOverrides = topicOverrides;
+        this.topicOverrides = topicOverrides.andThen(NewLogOverrides::of);
         long startMs = environment.time().hiResClockMs();
         // One for all partitions of a topic, so that an invalid setting is logged once.
         Map<String, LogConfig> configs = new ConcurrentHashMap<>();
         var found = new LogDirectoryLoading(
-                        settings, environment, topic -> configs.computeIfAbsent(topic, this::configOf))
+                        settings,
+                        environment,
+                        topic -> configs.computeIfAbsent(topic, name -> configOf(name, topicOverrides.apply(name))))
                 .load(directories.live());
         found.logs().values().forEach(logs::put);
         futures.addAll(found.copies().values());
@@ -156,17 +160,22 @@ public final class LogManager implements AutoCloseable {
     }
 
     /** Changes where the configuration of logs that are opened from now on comes from. */
-    public void setTopicOverrides(Function<String, Properties> newTopicOverrides) {
+    public void setTopicOverrides(Function<String, NewLogOverrides> newTopicOverrides) {
         this.topicOverrides = newTopicOverrides;
     }
 
-    private LogConfig configOf(String topic) {
-        return TopicOverrides.read(topic, settings.defaultLogConfig(), topicOverrides.apply(topic), Optional.empty());
+    /** Whether the log was created before its topic's configuration could be read, and still waits for it. */
+    public boolean hasProvisionalConfig(TopicPartition topicPartition) {
+        return provisional.containsKey(topicPartition);
+    }
+
+    private LogConfig configOf(String topic, Properties overrides) {
+        return TopicOverrides.read(topic, settings.defaultLogConfig(), overrides, Optional.empty());
     }
 
     /** A configuration takes about 7 KB, more than the rest of a log, so a topic's logs share one. */
-    private LogConfig configOfNewLog(String topic) {
-        LogConfig config = configOf(topic);
+    private LogConfig configOfNewLog(String topic, Properties overrides) {
+        LogConfig config = configOf(topic, overrides);
         return logs.anyOf(topic)
                 .map(PartitionLog::config)
                 .filter(other -> other.equals(config) && other.overriddenConfigs.equals(config.overriddenConfigs))
@@ -242,7 +251,12 @@ public final class LogManager implements AutoCloseable {
                 .choose(topicPartition, directories.live(), logs::countIn)
                 .orElseThrow(() -> new KafkaStorageException("No log directory is online for " + topicPartition))
                 .path();
-        LogConfig config = configOfNewLog(topicPartition.topic());
+        NewLogOverrides overrides = topicOverrides.apply(topicPartition.topic());
+        provisional.put(topicPartition, overrides.settled());
+        var unused = overrides
+                .settled()
+                .whenComplete((done, failure) -> provisional.remove(topicPartition, overrides.settled()));
+        LogConfig config = configOfNewLog(topicPartition.topic(), overrides.values());
         File dir = new File(logDir, LogDirNames.of(topicPartition));
         PartitionLog created = environment.onDisk(
                 logDir,

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Carries out LeaderAndIsr and StopReplica for the replicas on this broker. Called once a request's epochs are known to
- * be current. Requests and failures of log directories are handled one at a time. It returns an error for each
+ * Carries out LeaderAndIsr and StopReplica for the replicas on this broker. Called once a request's epochs have been
+ * admitted. Requests and failures of log directories are handled one at a time. It returns an error for each
  * partition, and never throws for one of them.
  */
 final class ControlRequestProcessor {
@@ -67,11 +67,10 @@ final class ControlRequestProcessor {
         this.removal = new ReplicaRemoval(context, partitions, watermarks, fetchers, listeners);
     }
 
-    /** One LeaderAndIsr request while it is handled: the results so far, and the partitions that changed their role. */
+    /** A part of a LeaderAndIsr request while it is handled, with the partitions that changed their role. */
     private record Round(
             LeaderAndIsrRequest request,
             Map<String, Uuid> topicIds,
-            Map<TopicPartition, Errors> errors,
             List<Partition> newLeaders,
             Map<Partition, LeaderAndIsrPartitionState> newFollowers) {
 
@@ -89,12 +88,44 @@ final class ControlRequestProcessor {
     }
 
     synchronized Map<TopicPartition, Errors> leaderAndIsr(LeaderAndIsrRequest request) {
-        Round round =
-                new Round(request, request.topicIds(), new LinkedHashMap<>(), new ArrayList<>(), new LinkedHashMap<>());
+        Map<String, Uuid> topicIds = request.topicIds();
+        Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
+        // A failover must not wait for the creation of logs, which needs the disk and their configuration in ZooKeeper.
+        Round existing = new Round(request, topicIds, new ArrayList<>(), new LinkedHashMap<>());
+        Round created = new Round(request, topicIds, new ArrayList<>(), new LinkedHashMap<>());
+        Map<TopicPartition, LeaderAndIsrPartitionState> withoutLog = new LinkedHashMap<>();
         for (LeaderAndIsrPartitionState state : request.partitionStates()) {
             TopicPartition topicPartition = new TopicPartition(state.topicName(), state.partitionIndex());
-            round.errors.put(topicPartition, applyGuarded(round, topicPartition, state));
+            if (hasLog(topicPartition, existing.topicId(state.topicName()))) {
+                errors.put(topicPartition, applyGuarded(existing, topicPartition, state));
+            } else {
+                withoutLog.put(topicPartition, state);
+            }
         }
+        startRoles(existing);
+        if (!withoutLog.isEmpty()) {
+            withoutLog.forEach((partition, state) -> errors.put(partition, applyGuarded(created, partition, state)));
+            startRoles(created);
+        }
+        LOG.info(
+                "Handled LeaderAndIsr from controller {} epoch {} for {} partitions: became leader of {} and follower of {}",
+                request.controllerId(),
+                request.controllerEpoch(),
+                errors.size(),
+                existing.newLeaders.size() + created.newLeaders.size(),
+                existing.newFollowers.size() + created.newFollowers.size());
+        return errors;
+    }
+
+    /** The log of a former topic of the same name does not count. */
+    private boolean hasLog(TopicPartition partition, Optional<Uuid> topicId) {
+        return context.logs()
+                .getLog(partition)
+                .filter(log -> topicId.isEmpty() || log.topicId().isEmpty() || topicId.equals(log.topicId()))
+                .isPresent();
+    }
+
+    private void startRoles(Round round) {
         fetchers.remove(round.newLeaders.stream().map(Partition::topicPartition).toList());
         follow(round);
         // Clients may have written to this broker before it knew that it leads.
@@ -104,14 +135,6 @@ final class ControlRequestProcessor {
                 .keySet()
                 .forEach(partition ->
                         listeners.resigned(partition.topicPartition(), OptionalInt.of(partition.leaderEpoch())));
-        LOG.info(
-                "Handled LeaderAndIsr from controller {} epoch {} for {} partitions: became leader of {} and follower of {}",
-                request.controllerId(),
-                request.controllerEpoch(),
-                round.errors.size(),
-                round.newLeaders.size(),
-                round.newFollowers.size());
-        return round.errors;
     }
 
     /**

@@ -14,15 +14,23 @@ import org.slf4j.LoggerFactory;
 /**
  * Admits requests of the active controller, in order, and refuses those with a stale or a forged controller epoch.
  *
- * <p>An epoch older than the latest admitted one is refused. One newer than the last known value of {@code
- * /controller_epoch} is checked against ZooKeeper first. Otherwise anyone who reaches the port could send the highest
- * number there is, and this broker would refuse the real controller from then on. While ZooKeeper does not respond, the
- * request waits and the check is repeated: a controller resends a request only when its connection breaks, so a refusal
- * would lose it. After {@link #CONFIRMATION_TIMEOUT_MS} it is refused. By then this broker's own session has expired,
- * and the controller sends everything again once the broker has registered again.
+ * <p>The <i>bound</i> is the highest epoch that this broker has seen in {@code /controller_epoch}. An epoch above it is
+ * <i>unconfirmed</i>: it is a new controller's, or it is forged. The invariant is that an unconfirmed epoch never causes a request
+ * to be refused as stale. Otherwise anyone who reaches the port could make this broker refuse the real controller from then on.
  *
- * <p>Any thread may call it. Requests run on the caller's thread, or on the executor if they had to wait. It never
- * blocks.
+ * <ul>
+ *   <li>A request runs at once if its epoch is not below the latest admitted one, and at most {@link #MAX_UNCONFIRMED} above the
+ *       bound. So a failover does not need this broker's ZooKeeper session. A forger gains nothing by that, since a request with
+ *       the current epoch would run too.
+ *   <li>A request is refused at once if its epoch is below both the latest admitted one and the bound.
+ *   <li>Any other request waits for a read of ZooKeeper, which shows whether its own epoch or the latest admitted one is forged.
+ * </ul>
+ *
+ * <p>While ZooKeeper does not respond, the read is repeated: a controller resends a request only when its connection breaks, so a
+ * refusal would lose it. After {@link #CONFIRMATION_TIMEOUT_MS} the request is refused. By then this broker's own session has
+ * expired, and the controller sends everything again once the broker has registered again.
+ *
+ * <p>Any thread may call it. Requests run one at a time: on the caller's thread, or on the executor if they had to wait.
  */
 public final class ControllerEpochGuard {
     /** Longer than default session (18 s) and socket (30 s) timeouts together: see the class. */
@@ -31,18 +39,29 @@ public final class ControllerEpochGuard {
     /** A controller has one request under way per broker; more than a few do not come from a controller. */
     static final int MAX_WAITING = 100;
 
+    /** More terms than begin while a broker is without ZooKeeper and still registered. */
+    static final int MAX_UNCONFIRMED = 32;
+
     private static final long REREAD_MS = 200;
     private static final Logger LOG = LoggerFactory.getLogger(ControllerEpochGuard.class);
 
     private final IntSupplier knownEpoch;
     private final Supplier<CompletableFuture<Integer>> readEpoch;
     private final Executor executor;
-    private final Object runLock = new Object();
     private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
     private int latest;
     private int verified;
     private boolean reading;
     private long readsStarted;
+
+    /** How many reads had started when {@link #latest} was last admitted. Only a later read can show that it is forged. */
+    private long readsBeforeLatest;
+
+    /**
+     * Whether the last read lacks the latest epoch, but began too early to disprove it. No unconfirmed epoch is admitted during the
+     * next read, or a stream of forged requests could keep the real controller waiting.
+     */
+    private boolean doubted;
 
     /**
      * @param knownEpoch the last known value of {@code /controller_epoch}; 0 before it was read
@@ -57,36 +76,17 @@ public final class ControllerEpochGuard {
         this.executor = executor;
     }
 
-    /** The newest epoch admitted so far. */
-    public synchronized int latestEpoch() {
-        return latest;
-    }
-
     /**
-     * Runs {@code work} once the epoch is known to be current.
+     * Runs {@code work} if the epoch is admitted.
      *
      * @return its result; fails with {@link ControllerMovedException} (error 11) when the epoch is refused
      */
-    public <T> CompletableFuture<T> runIfCurrent(int epoch, Supplier<T> work) {
-        Waiting<T> request;
-        boolean runNow;
-        synchronized (this) {
-            request = new Waiting<>(epoch, readsStarted, System.nanoTime(), work, new CompletableFuture<>());
-            // Only requests of the same epoch must keep their order, so a forged one delays no other.
-            boolean behindItsOwn = waiting.stream().anyMatch(other -> other.epoch == epoch);
-            if (!behindItsOwn && epoch <= Math.max(latest, bound())) {
-                runNow = admit(request);
-            } else if (waiting.size() >= MAX_WAITING) {
-                runNow = false;
-                request.refuse("too many requests are waiting for ZooKeeper to confirm their controller epoch");
-            } else {
-                runNow = false;
-                waiting.add(request);
-                readIfNeeded();
-            }
-        }
-        if (runNow) {
-            run(request);
+    public synchronized <T> CompletableFuture<T> runIfCurrent(int epoch, Supplier<T> work) {
+        Waiting<T> request = new Waiting<>(epoch, readsStarted, System.nanoTime(), work, new CompletableFuture<>());
+        // Only requests of the same epoch must keep their order, so a forged one that waits delays no other.
+        boolean behindItsOwn = waiting.stream().anyMatch(other -> other.epoch == epoch);
+        if (behindItsOwn || !tryDecide(request, doubted ? 0 : MAX_UNCONFIRMED)) {
+            hold(request);
         }
         return request.result;
     }
@@ -95,14 +95,34 @@ public final class ControllerEpochGuard {
         return Math.max(verified, knownEpoch.getAsInt());
     }
 
-    /** @return whether the request may run; a rejected one is failed here */
-    private boolean admit(Waiting<?> request) {
-        if (request.epoch < latest) {
-            request.refuse("the latest controller epoch is " + latest);
+    /** Runs or refuses the request, and returns false if that takes a read of ZooKeeper. */
+    private boolean tryDecide(Waiting<?> request, int maxUnconfirmed) {
+        int bound = bound();
+        if (request.epoch < Math.min(latest, bound)) {
+            request.refuse("the latest controller epoch is " + Math.min(latest, bound));
+            return true;
+        }
+        if (request.epoch < latest || request.epoch - bound > maxUnconfirmed) {
             return false;
         }
         latest = request.epoch;
+        readsBeforeLatest = readsStarted;
+        request.run();
         return true;
+    }
+
+    /** Confirmed and unconfirmed epochs have a limit each, so that forged ones leave room for the real controller's request. */
+    private void hold(Waiting<?> request) {
+        int bound = bound();
+        long ofSameKind = waiting.stream()
+                .filter(other -> (other.epoch > bound) == (request.epoch > bound))
+                .count();
+        if (ofSameKind >= MAX_WAITING) {
+            request.refuse("too many requests are waiting for ZooKeeper to confirm their controller epoch");
+        } else {
+            waiting.add(request);
+            readIfNeeded();
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes go to settle()
@@ -122,33 +142,30 @@ public final class ControllerEpochGuard {
         }
     }
 
-    private void settle(Integer epoch, Throwable failure) {
+    private synchronized void settle(Integer epoch, Throwable failure) {
         if (failure != null) {
             LOG.warn("Failed to read /controller_epoch to verify a controller's request; retrying", failure);
+            doubted = false;
             refuseExpired();
             CompletableFuture.delayedExecutor(REREAD_MS, TimeUnit.MILLISECONDS, executor)
                     .execute(this::reread);
             return;
         }
-        synchronized (this) {
-            reading = false;
-            verified = Math.max(verified, epoch);
+        reading = false;
+        verified = Math.max(verified, epoch);
+        if (latest > bound() && readsBeforeLatest < readsStarted) {
+            LOG.warn(
+                    "Handled a request with controller epoch {}, but the epoch in ZooKeeper is {}. The request may have been"
+                            + " forged; this broker follows the elected controller again",
+                    latest,
+                    epoch);
+            latest = bound();
         }
-        Waiting<?> next;
-        while ((next = nextAdmitted(epoch)) != null) {
-            run(next);
+        while (!waiting.isEmpty() && (tryDecide(waiting.peek(), 0) || refuseIfForged(waiting.peek(), epoch))) {
+            waiting.remove();
         }
-    }
-
-    /** One request at a time: one that was admitted just before a newer controller's must not run after it. */
-    private void run(Waiting<?> request) {
-        synchronized (runLock) {
-            if (request.epoch < latestEpoch()) {
-                request.refuse("the latest controller epoch is " + latestEpoch());
-            } else {
-                request.run();
-            }
-        }
+        doubted = !waiting.isEmpty() && latest > bound();
+        reread();
     }
 
     private synchronized void reread() {
@@ -158,7 +175,7 @@ public final class ControllerEpochGuard {
         }
     }
 
-    private synchronized void refuseExpired() {
+    private void refuseExpired() {
         waiting.removeIf(request -> {
             boolean expired =
                     System.nanoTime() - request.sinceNanos > TimeUnit.MILLISECONDS.toNanos(CONFIRMATION_TIMEOUT_MS);
@@ -169,26 +186,14 @@ public final class ControllerEpochGuard {
         });
     }
 
-    private synchronized Waiting<?> nextAdmitted(int epochRead) {
-        while (!waiting.isEmpty()) {
-            Waiting<?> request = waiting.peek();
-            if (request.epoch > bound() && request.readsBefore == readsStarted) {
-                // The request came while the read was in flight, so the read proves nothing about it.
-                readIfNeeded();
-                return null;
-            }
-            waiting.remove();
-            if (request.epoch > bound()) {
-                LOG.warn(
-                        "Rejected a request with controller epoch {}: the epoch in ZooKeeper is {}",
-                        request.epoch,
-                        epochRead);
-                request.refuse("no controller has been elected in that epoch");
-            } else if (admit(request)) {
-                return request;
-            }
+    /** A read proves nothing about a request that came while the read was in flight. */
+    private boolean refuseIfForged(Waiting<?> request, int epochRead) {
+        if (request.epoch <= bound() || request.readsBefore == readsStarted) {
+            return false;
         }
-        return null;
+        LOG.warn("Rejected a request with controller epoch {}: the epoch in ZooKeeper is {}", request.epoch, epochRead);
+        request.refuse("no controller has been elected in that epoch");
+        return true;
     }
 
     private record Waiting<T>(

@@ -17,6 +17,9 @@ import org.apache.kafka.common.errors.ControllerMovedException;
 import org.junit.jupiter.api.Test;
 
 class ControllerEpochGuardTest {
+    /** The lowest epoch that is not admitted without ZooKeeper. */
+    private static final int FAR = 5 + ControllerEpochGuard.MAX_UNCONFIRMED + 1;
+
     private final AtomicInteger known = new AtomicInteger(5);
     private final Deque<CompletableFuture<Integer>> reads = new ArrayDeque<>();
     private final List<String> done = new ArrayList<>();
@@ -51,12 +54,89 @@ class ControllerEpochGuardTest {
     }
 
     @Test
-    void aRequestOfANewControllerRunsOnceZooKeeperConfirmsItsEpoch() {
-        var first = ask(6, "first");
-        var second = ask(6, "second");
-        assertThat(done).isEmpty();
+    void newControllersAreObeyedWithoutZooKeeper() {
+        assertThat(ask(6, "next")).isCompleted();
+        assertThat(ask(FAR - 1, "many terms later")).isCompleted();
+        assertThat(reads).isEmpty();
+    }
+
+    @Test
+    void unconfirmedEpochsDoNotRaiseTheBound() {
+        assertThat(ask(FAR - 1, "within")).isCompleted();
+        assertThat(ask(FAR, "beyond")).isNotDone();
+    }
+
+    @Test
+    void aReplacedControllerNeitherRunsAfterItsUnconfirmedSuccessorNorDelaysIt() {
+        assertThat(ask(6, "new")).isCompleted();
+        var old = ask(5, "old");
+        assertThat(ask(6, "new again")).isCompleted();
 
         reads.remove().complete(6);
+
+        assertThat(old).isCompletedExceptionally();
+        assertThat(done).containsExactly("new", "new again");
+    }
+
+    @Test
+    void aSlightlyHigherForgedEpochCostsTheRealControllerOneRead() {
+        assertThat(ask(6, "forged")).isCompleted();
+        var real = ask(5, "real");
+
+        reads.remove().complete(5);
+
+        assertThat(real).isCompleted();
+        assertThat(ask(5, "real again")).isCompleted();
+        assertThat(reads).isEmpty();
+    }
+
+    @Test
+    void aDisprovedEpochDoesNotLetAReplacedControllerBackIn() {
+        assertThat(ask(6, "new")).isCompleted();
+        assertThat(ask(7, "forged")).isCompleted();
+        var old = ask(5, "old");
+
+        reads.remove().complete(6);
+
+        assertThat(old).isCompletedExceptionally();
+        assertThat(ask(6, "new again")).isCompleted();
+    }
+
+    @Test
+    void aStreamOfForgedRequestsCostsTheRealControllerTwoReads() {
+        assertThat(ask(6, "forged")).isCompleted();
+        var real = ask(5, "real");
+        assertThat(ask(6, "forged, or elected since the read began")).isCompleted();
+        reads.remove().complete(5);
+        assertThat(real).isNotDone();
+
+        assertThat(ask(7, "forged")).isNotDone();
+        reads.remove().complete(5);
+
+        assertThat(real).isCompleted();
+    }
+
+    @Test
+    void forgedRequestsThatWaitLeaveRoomForTheRealController() {
+        assertThat(ask(6, "forged")).isCompleted();
+        for (int i = 0; i < ControllerEpochGuard.MAX_WAITING; i++) {
+            assertThat(ask(FAR, "forged")).isNotDone();
+        }
+        var real = ask(5, "real");
+
+        reads.remove().complete(5);
+        reads.remove().complete(5);
+
+        assertThat(real).isCompleted();
+    }
+
+    @Test
+    void aRequestFarAheadRunsOnceZooKeeperConfirmsItsEpoch() {
+        var first = ask(FAR, "first");
+        var second = ask(FAR, "second");
+        assertThat(done).isEmpty();
+
+        reads.remove().complete(FAR);
 
         assertThat(first).isCompleted();
         assertThat(second).isCompleted();
@@ -84,16 +164,16 @@ class ControllerEpochGuardTest {
 
     @Test
     void aReadThatBeganBeforeARequestDoesNotRefuseIt() {
-        var six = ask(6, "six");
-        var seven = ask(7, "seven");
+        var earlier = ask(FAR, "earlier");
+        var later = ask(FAR + 1, "later");
 
-        reads.remove().complete(6);
-        assertThat(six).isCompleted();
-        assertThat(seven).isNotDone();
+        reads.remove().complete(FAR);
+        assertThat(earlier).isCompleted();
+        assertThat(later).isNotDone();
 
-        reads.remove().complete(7);
-        assertThat(seven).isCompleted();
-        assertThat(done).containsExactly("six", "seven");
+        reads.remove().complete(FAR + 1);
+        assertThat(later).isCompleted();
+        assertThat(done).containsExactly("earlier", "later");
     }
 
     @Test
@@ -105,10 +185,10 @@ class ControllerEpochGuardTest {
                     known::get,
                     () -> asked.incrementAndGet() < 3
                             ? CompletableFuture.failedFuture(new IOException("connection loss"))
-                            : CompletableFuture.completedFuture(6),
+                            : CompletableFuture.completedFuture(FAR),
                     executor);
 
-            assertThat(patient.runIfCurrent(6, () -> "obeyed").get(10, TimeUnit.SECONDS))
+            assertThat(patient.runIfCurrent(FAR, () -> "obeyed").get(10, TimeUnit.SECONDS))
                     .isEqualTo("obeyed");
         } finally {
             executor.shutdown();
@@ -118,9 +198,9 @@ class ControllerEpochGuardTest {
     @Test
     void onlyAFewRequestsMayWait() {
         for (int i = 0; i < ControllerEpochGuard.MAX_WAITING; i++) {
-            assertThat(ask(6, "waits")).isNotDone();
+            assertThat(ask(FAR, "waits")).isNotDone();
         }
-        assertThat(ask(6, "one too many")).isCompletedExceptionally();
+        assertThat(ask(FAR, "one too many")).isCompletedExceptionally();
     }
 
     @Test
@@ -148,11 +228,11 @@ class ControllerEpochGuardTest {
                         if (asked.incrementAndGet() == 1) {
                             throw new IllegalStateException("there is no session yet");
                         }
-                        return CompletableFuture.completedFuture(6);
+                        return CompletableFuture.completedFuture(FAR);
                     },
                     executor);
 
-            assertThat(patient.runIfCurrent(6, () -> "obeyed").get(10, TimeUnit.SECONDS))
+            assertThat(patient.runIfCurrent(FAR, () -> "obeyed").get(10, TimeUnit.SECONDS))
                     .isEqualTo("obeyed");
         } finally {
             executor.shutdown();

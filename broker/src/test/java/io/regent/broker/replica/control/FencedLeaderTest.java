@@ -68,6 +68,19 @@ class FencedLeaderTest {
     }
 
     @Test
+    void anUnconfirmedControllerEpochDoesNotLiftTheFence() {
+        reported(true);
+
+        broker.replicas
+                .leaderAndIsr(
+                        broker.request(CONTROLLER_EPOCH + 1, broker.brokerEpoch.get(), state(1, 6, 60, List.of(1, 2))))
+                .join();
+
+        assertThat(partition.leaderEpoch()).isEqualTo(6);
+        assertFenced();
+    }
+
+    @Test
     void aBrokerWithoutRegistrationRefusesProducersAndCoordinators() {
         broker.fence.lost();
 

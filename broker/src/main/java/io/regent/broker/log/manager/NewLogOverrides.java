@@ -1,0 +1,17 @@
+package io.regent.broker.log.manager;
+
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The overrides of its topic with which a log is created.
+ *
+ * @param settled is incomplete while the values are provisional. Their source passes the real ones to {@link
+ *     LogManager#updateConfig} before it completes this future
+ */
+public record NewLogOverrides(Properties values, CompletableFuture<?> settled) {
+    /** Overrides that are not provisional. */
+    public static NewLogOverrides of(Properties values) {
+        return new NewLogOverrides(values, CompletableFuture.completedFuture(null));
+    }
+}

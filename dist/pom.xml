@@ -157,6 +157,17 @@
                   <type>file</type>
                 </data>
                 <data>
+                  <src>${project.basedir}/debian/regent-zookeeper.default</src>
+                  <dst>/etc/default/regent-zookeeper</dst>
+                  <type>file</type>
+                  <conffile>true</conffile>
+                </data>
+                <data>
+                  <src>${project.basedir}/debian/regent-zookeeper.service</src>
+                  <dst>/usr/lib/systemd/system/regent-zookeeper.service</dst>
+                  <type>file</type>
+                </data>
+                <data>
                   <src>${package}</src>
                   <type>archive</type>
                   <includes>*/docs/**,*/*.md</includes>

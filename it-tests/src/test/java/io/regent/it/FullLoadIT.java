@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.cli.node.ActiveController;
+import io.regent.cli.node.EnsembleTimes;
 import io.regent.cli.node.Signal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,13 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * With the default timeout for silence, no node of a healthy cluster counts as dead: not under all the load that the machine can
- * take, and not when it stands still as in a long garbage collection. {@code -Dload.minutes=N} says for how long.
+ * take, and not when it or a ZooKeeper server stands still as in a long garbage collection. {@code -Dload.minutes=N} says for how long.
  */
 @Tag("long")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class FullLoadIT {
     private static final Duration DURATION = Duration.ofMinutes(Long.getLong("load.minutes", 1));
     private static final Duration PAUSE = Duration.ofMillis(Long.getLong("load.pause.ms", 1_200));
+    private static final Duration ZOOKEEPER_PAUSE = Duration.ofMillis(Long.getLong("load.pause.ms", 700));
     private static final Duration BETWEEN_PAUSES = Duration.ofSeconds(10);
     private static final String TOPIC = "full";
 
@@ -55,7 +58,34 @@ class FullLoadIT {
         }
     }
 
+    @Test
+    void pausesOfZooKeepersServersEndNoSessionAndNoBrokerCountsAsDead() throws Exception {
+        try (ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(EnsembleTimes.RECOMMENDED);
+                ItCluster cluster = ItCluster.startOver(ensemble.connectString(), 3, SETTINGS)) {
+            int leader = ensemble.leader();
+
+            assertSteadyUnderLoad(
+                    cluster,
+                    ZOOKEEPER_PAUSE,
+                    (signal, turn) -> ensemble.signal(turn % ZooKeeperEnsemble.SERVERS, signal));
+
+            assertThat(ensemble.leader()).isEqualTo(leader);
+            for (int broker = 1; broker <= 3; broker++) {
+                assertThat(cluster.logOf(broker))
+                        .containsOnlyOnce("Opened ZooKeeper session")
+                        .doesNotContain("is suspected");
+            }
+        }
+    }
+
     private void assertSteadyUnderLoad(ItCluster cluster) throws Exception {
+        int brokers = cluster.local().brokers().size();
+        assertSteadyUnderLoad(cluster, PAUSE, (signal, turn) -> cluster.signal(1 + turn % brokers, signal));
+    }
+
+    /** @param signals sends a signal to the process whose turn has the given number */
+    private void assertSteadyUnderLoad(ItCluster cluster, Duration length, ObjIntConsumer<Signal> signals)
+            throws Exception {
         cluster.create(ItCluster.placed(TOPIC, List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2))));
         ActiveController controller = cluster.controller();
         List<String> leaders = cluster.leadersOf(TOPIC);
@@ -67,12 +97,11 @@ class FullLoadIT {
                 "org.apache.kafka.tools.ProducerPerformance",
                 options.split(" "))) {
             for (int pause = 0; pause < DURATION.dividedBy(BETWEEN_PAUSES); pause++) {
-                int broker = 1 + pause % cluster.local().brokers().size();
-                cluster.signal(broker, Signal.STOP);
-                Uninterruptibles.sleepUninterruptibly(PAUSE);
-                cluster.signal(broker, Signal.CONT);
+                signals.accept(Signal.STOP, pause);
+                Uninterruptibles.sleepUninterruptibly(length);
+                signals.accept(Signal.CONT, pause);
                 Awaitility.await("the load goes on")
-                        .during(BETWEEN_PAUSES.minus(PAUSE))
+                        .during(BETWEEN_PAUSES.minus(length))
                         .atMost(ItCluster.TIMEOUT)
                         .until(load::isRunning);
 

@@ -1,5 +1,7 @@
 package io.regent.it;
 
+import com.google.common.base.Joiner;
+import io.regent.cli.node.EnsembleTimes;
 import io.regent.cli.node.NodeStarter;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.Signal;
@@ -19,15 +21,20 @@ import org.awaitility.Awaitility;
 /** Three ZooKeeper servers, each a process of its own, which a test can kill, pause and restart. One thread. */
 final class ZooKeeperEnsemble implements AutoCloseable {
 
-    private static final int SERVERS = 3;
+    static final int SERVERS = 3;
     private static final int ANSWER_TIMEOUT_MS = 1_000;
 
     private final Path directory = Files.createTempDirectory("regent-ensemble-");
     private final List<Integer> clientPorts = TestPorts.next(SERVERS);
     private final List<Process> processes = new ArrayList<>();
 
-    /** Starts the servers, and waits until they have a leader. */
+    /** Starts servers whose times allow short sessions, and tolerate a machine that other tests keep busy. */
     ZooKeeperEnsemble() throws IOException {
+        this(new EnsembleTimes(1_000, 10, 3, 2_000, 20_000));
+    }
+
+    /** Starts the servers, and waits until they have a leader. */
+    ZooKeeperEnsemble(EnsembleTimes times) throws IOException {
         NodeArguments.use();
         List<Integer> ports = TestPorts.next(2 * SERVERS);
         String members = IntStream.range(0, SERVERS)
@@ -41,13 +48,15 @@ final class ZooKeeperEnsemble implements AutoCloseable {
                     dataDir=%s
                     clientPort=%d
                     clientPortAddress=127.0.0.1
-                    tickTime=1000
-                    initLimit=10
-                    syncLimit=3
+                    %s
                     maxClientCnxns=0
                     admin.enableServer=false
                     %s
-                    """.formatted(data, clientPorts.get(server), members));
+                    """.formatted(
+                            data,
+                            clientPorts.get(server),
+                            Joiner.on("\n").withKeyValueSeparator("=").join(times.properties()),
+                            members));
             processes.add(launch(server));
         }
         awaitAll();

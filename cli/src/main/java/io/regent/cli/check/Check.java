@@ -137,9 +137,13 @@ final class Check {
     private Optional<Observation> observe() {
         progress.accept("Connecting to ZooKeeper at " + zooKeeper.connect());
         try (ReadOnlySession session = ReadOnlySession.open(zooKeeper, reads)) {
-            findings.addAll(ZooKeeperVersions.of(zooKeeper));
+            List<ServerReport> servers = ServerReport.readAll(zooKeeper);
+            servers.forEach(server -> findings.add(ZooKeeperVersions.of(server)));
             findings.addAll(ZooKeeperRights.read(session).findings());
-            return clusterId(session).map(id -> observe(session, id));
+            Optional<Observation> seen = clusterId(session).map(id -> observe(session, id));
+            findings.addAll(HostLossChecks.of(
+                    servers, seen.map(DetectionChecks::ofLostHosts).orElse(List.of())));
+            return seen;
         } catch (ZkUnreachableException e) {
             findings.add(Findings.ofKey(
                     "zookeeper-unreachable",

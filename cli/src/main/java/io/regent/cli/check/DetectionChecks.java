@@ -3,6 +3,7 @@ package io.regent.cli.check;
 import com.google.common.primitives.Longs;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;
+import io.regent.cli.check.HostLossChecks.Detection;
 import io.regent.controller.detect.DetectionDelays;
 import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.fitness.Finding;
@@ -68,12 +69,35 @@ final class DetectionChecks {
         return new DetectionChecks(seen).findings();
     }
 
-    private List<Finding> findings() {
+    /** How soon the loss of each node's host would be noticed. The list is empty if that is unknown for any node. */
+    static List<Detection> ofLostHosts(Observation seen) {
+        return new DetectionChecks(seen).lostHosts();
+    }
+
+    private List<Detection> lostHosts() {
         int controller = controller();
+        List<Notice> notices = new ArrayList<>(List.of(notice(Death.LOST, controller)));
+        brokers().forEach(id -> notices.add(ofBroker(Death.LOST, id, controller)));
+        if (notices.stream().anyMatch(notice -> notice.ms().isEmpty())) {
+            return List.of();
+        }
+        return notices.stream()
+                .map(notice ->
+                        new Detection(notice.ms().orElseThrow(), notice.key().equals(Optional.of(SESSION_TIMEOUT))))
+                .toList();
+    }
+
+    private SortedSet<Integer> brokers() {
         SortedSet<Integer> brokers = new TreeSet<>(seen.brokers().keySet());
         if (config.hasBrokerRole()) {
             brokers.add(seen.nodeId());
         }
+        return brokers;
+    }
+
+    private List<Finding> findings() {
+        int controller = controller();
+        SortedSet<Integer> brokers = brokers();
         brokers.remove(controller);
         List<Finding> findings = new ArrayList<>();
         for (Death death : Death.values()) {

@@ -2,44 +2,25 @@ package io.regent.cli.check;
 
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
-import io.regent.controller.zk.client.ServerStatus;
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.client.ZkSettings;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.Arrays;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.zookeeper.client.ConnectStringParser;
 
 /** Checks the version of each server in {@code zookeeper.connect}. */
 final class ZooKeeperVersions {
     private static final String KEY = "zookeeper.connect";
-    private static final int TIMEOUT_MS = 3_000;
     private static final Pattern VERSION = Pattern.compile("Zookeeper version: ((\\d{1,4})\\.(\\d{1,4})\\.\\d{1,4})");
 
     private ZooKeeperVersions() {}
 
-    /** Blocks. */
-    static List<Finding> of(ZkSettings settings) {
-        return new ConnectStringParser(settings.connect())
-                .getServerAddresses().stream()
-                        .map(server -> of(server, settings.security()))
-                        .toList();
-    }
-
-    private static Finding of(InetSocketAddress server, ZkSecurity security) {
-        String name = server.getHostString() + ":" + server.getPort();
-        try {
-            return of(name, ServerStatus.read(server.getHostString(), server.getPort(), security, TIMEOUT_MS));
-        } catch (IOException e) {
-            return finding(
-                    Level.UNKNOWN,
-                    name,
-                    "did not respond, so its version is unknown: " + e,
-                    "Start that server, or remove it from " + KEY + ".");
-        }
+    static Finding of(ServerReport server) {
+        return server.failure()
+                .map(failure -> finding(
+                        Level.UNKNOWN,
+                        server.name(),
+                        "did not respond, so its version is unknown: " + failure,
+                        "Start that server, or remove it from " + KEY + "."))
+                .orElseGet(() -> of(server.name(), server.status()));
     }
 
     /** @param status the server's response to {@code srvr} */

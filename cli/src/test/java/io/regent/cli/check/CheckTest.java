@@ -83,7 +83,7 @@ class CheckTest {
 
         assertThat(result.codes())
                 .as(result.out())
-                .contains("INFO takeover-changes-nothing", "INFO zookeeper-version")
+                .contains("INFO takeover-changes-nothing", "INFO zookeeper-version", "INFO host-loss")
                 .noneMatch(code -> code.startsWith("ERROR") || code.startsWith("UNKNOWN"));
         assertThat(result.exitCode()).isZero();
         assertThat(result.err()).contains("Loaded 1 topics with 1 partitions");

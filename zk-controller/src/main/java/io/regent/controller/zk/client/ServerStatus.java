@@ -9,7 +9,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** Sends {@code srvr} to a server: the four-letter word that is allowed by default, and needs no login. Stateless; any thread. */
+/** Sends four-letter words to a server, which need no login. Stateless; any thread. */
 public final class ServerStatus {
 
     private static final int MAX_REPLY_BYTES = 4_096;
@@ -17,7 +17,7 @@ public final class ServerStatus {
     private ServerStatus() {}
 
     /**
-     * The server's response. Blocks.
+     * The server's response to {@code srvr}, the only word that is allowed by default. Blocks.
      *
      * @param timeoutMs limit for connecting, and for each read
      * @throws SSLException if the TLS handshake fails
@@ -26,13 +26,24 @@ public final class ServerStatus {
         return read(host, port, security.hasTls() ? Optional.of(security) : Optional.empty(), timeoutMs);
     }
 
+    /** The server's response to {@code conf}, which is a refusal unless its {@code 4lw.commands.whitelist} has that word. Blocks. */
+    public static String readConfiguration(String host, int port, ZkSecurity security, int timeoutMs)
+            throws IOException {
+        return send("conf", host, port, Optional.of(security).filter(ZkSecurity::hasTls), timeoutMs);
+    }
+
     /** @param tls empty for plaintext; {@link ZkSecurity#NONE} for TLS with the JDK's defaults */
     static String read(String host, int port, Optional<ZkSecurity> tls, int timeoutMs) throws IOException {
+        return send("srvr", host, port, tls, timeoutMs);
+    }
+
+    private static String send(String word, String host, int port, Optional<ZkSecurity> tls, int timeoutMs)
+            throws IOException {
         try (Socket plain = new Socket()) {
             plain.setSoTimeout(timeoutMs);
             plain.connect(new InetSocketAddress(host, port), timeoutMs);
             try (Socket socket = tls.isPresent() ? withTls(plain, host, tls.get()) : plain) {
-                socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+                socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
                 return new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), StandardCharsets.US_ASCII);
             }
         }

@@ -83,7 +83,7 @@ class DrillIT {
     /** Faults share a drill if they need the same kind of cluster. How soon writes go on depends on the machine, so any time is expected. */
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(strings = {"stop restart hang session znode", "cut cut-zookeeper", "zookeeper", "reassign disk"})
+    @ValueSource(strings = {"stop restart hang session znode", "cut cut-zookeeper", "zookeeper host", "reassign disk"})
     void theClusterHealsFromEachFaultAndLosesNothing(String faults, @TempDir Path directory) throws Exception {
         List<String> lines = List.of(faults.split(" "));
         Path plan = Files.write(directory.resolve("faults.drill"), lines);
@@ -148,14 +148,37 @@ class DrillIT {
         assertThat(result.exitCode()).isEqualTo(1);
     }
 
+    /** ZooKeeper elects another leader only if the cut also silences the ports between its servers. */
     @Test
     @Tag("thorough")
-    void withoutNamespacesProxiesCutABrokerOff() throws Exception {
+    void withoutNamespacesProxiesCutOffAHostWithZooKeepersLeader() throws Exception {
         List<String> command = PeerProcess.regentCommand(
-                List.of("-Dregent.no.namespaces=true"), "drill", "--fault=cut", "--pause=1", "--expect=60000");
+                List.of("-Dregent.no.namespaces=true"),
+                "drill",
+                "--fault=host",
+                "--by=cut",
+                "--victim=both",
+                "--pause=1",
+                "--expect=60000");
 
         assertThat(PeerProcess.run(command, "").succeeded())
-                .contains("connected by proxies", "leaders moved", "Nothing acknowledged was lost.");
+                .contains(
+                        "connected by proxies",
+                        "ZK elected",
+                        "ZK writable",
+                        "leaders moved",
+                        "Nothing acknowledged was lost.");
+    }
+
+    @Test
+    @Tag("long")
+    void nineSecuredBrokersLoseEachKindOfRackAndNoRecord(@TempDir Path directory) throws Exception {
+        Path plan = Files.writeString(
+                directory.resolve("zone.drill"),
+                "--secure --brokers 9 --pause 1 --expect 60000\nzone --by cut --victim each --kills 3\nzone --victim both");
+
+        assertThat(PeerProcess.regent("drill", "--plan=" + plan))
+                .contains("Zone 3 of 3", "ZK elected", "Nothing acknowledged was lost.");
     }
 
     @Tag("thorough")

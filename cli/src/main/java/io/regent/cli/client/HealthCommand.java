@@ -2,6 +2,7 @@ package io.regent.cli.client;
 
 import com.google.common.collect.ImmutableMap;
 import io.regent.cli.cluster.LocalCluster;
+import io.regent.cli.cluster.NodeName;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ZooKeeperProbe;
 import io.regent.cli.operations.Output;
@@ -94,10 +95,15 @@ public final class HealthCommand implements Callable<Integer> {
             problems.add("ZooKeeper at " + destination.local().orElseThrow().zooKeeperConnect()
                     + " does not respond, so no failover is possible");
         }
+        List<String> warnings = new ArrayList<>(
+                cluster.map(known -> known.partitions().warnings()).orElse(List.of()));
+        if (zooKeeper.orElse(false)) {
+            warnings.addAll(missingServers(destination.local().orElseThrow()));
+        }
         return report(
                 cluster.map(ClusterHealth::summary),
                 problems,
-                cluster.map(known -> known.partitions().warnings()).orElse(List.of()),
+                warnings,
                 ImmutableMap.of(
                         "controller", cluster.flatMap(ClusterHealth::controller),
                         "brokers", cluster.map(ClusterHealth::brokers),
@@ -105,9 +111,18 @@ public final class HealthCommand implements Callable<Integer> {
                         "zooKeeperReachable", zooKeeper));
     }
 
+    private static List<String> missingServers(LocalCluster local) {
+        List<NodeName> running = local.runningZooKeepers();
+        return local.state().zooKeepers().stream()
+                .filter(server -> !running.contains(server))
+                .map(server ->
+                        local.state().displayNameOf(server) + " is not running; the other servers are still a quorum")
+                .toList();
+    }
+
     /** A server that has lost its quorum does not serve, so one is enough. */
     private boolean hasQuorum(LocalCluster local) {
-        return local.state().zooKeepers().stream()
+        return local.runningZooKeepers().stream()
                 .anyMatch(server -> ZooKeeperProbe.serves(
                         local.hostOf(server),
                         local.portOf(server),

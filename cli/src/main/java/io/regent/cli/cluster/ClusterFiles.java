@@ -4,6 +4,7 @@ import io.regent.broker.RegentConfigs;
 import io.regent.broker.security.local.LocalSecurity;
 import io.regent.broker.security.local.PrivateFiles;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.EnsembleTimes;
 import io.regent.cli.node.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -177,29 +178,54 @@ public record ClusterFiles(Path directory) {
             write(NodeName.ZOOKEEPER, zooKeeperProperties(state, NodeName.ZOOKEEPER));
             return;
         }
-        Map<String, String> ensemble = ensembleProperties(servers);
+        Map<String, String> ensemble = ensembleProperties(state);
         for (NodeName server : servers) {
             Map<String, String> properties = zooKeeperProperties(state, server);
             properties.putAll(ensemble);
+            if (isSecured()) {
+                properties.putAll(quorumTls(properties));
+            }
             write(server, properties);
             writeNumber(server, Path.of(properties.get("dataDir")));
         }
     }
 
     /** The ports between the servers are chosen here, as nobody else needs them. */
-    private static Map<String, String> ensembleProperties(List<NodeName> servers) {
+    private static Map<String, String> ensembleProperties(ClusterState state) {
+        List<NodeName> servers = state.zooKeepers();
         Map<String, String> properties = new LinkedHashMap<>();
-        properties.put("initLimit", "10");
-        properties.put("syncLimit", "5");
+        properties.putAll(EnsembleTimes.RECOMMENDED.properties());
+        // The command "regent check" reads the times with conf.
+        properties.put("4lw.commands.whitelist", "srvr,conf");
         try {
             Iterator<Integer> ports = FreePorts.free(2 * servers.size()).iterator();
             for (NodeName server : servers) {
-                properties.put("server." + server.zooKeeperNumber(), "127.0.0.1:" + ports.next() + ":" + ports.next());
+                properties.put(
+                        "server." + server.zooKeeperNumber(),
+                        state.hostOf(server) + ":" + ports.next() + ":" + ports.next());
             }
         } catch (IOException e) {
             throw new CommandFailure(e.getMessage(), e);
         }
         return properties;
+    }
+
+    /** The servers prove themselves to each other with the certificate of their client port, so no other process can join them. */
+    private static Map<String, String> quorumTls(Map<String, String> server) {
+        Map<String, String> tls = new TreeMap<>(Map.of("sslQuorum", "true"));
+        server.forEach((key, value) -> {
+            if (key.startsWith("ssl.keyStore.") || key.startsWith("ssl.trustStore.")) {
+                tls.put(key.replaceFirst("ssl", "ssl.quorum"), value);
+            }
+        });
+        return tls;
+    }
+
+    /** Adds settings to the properties file of a node, or replaces them there. */
+    public void amend(NodeName node, Map<String, String> changes) {
+        Map<String, String> properties = new TreeMap<>(settings(node));
+        properties.putAll(changes);
+        write(node, properties);
     }
 
     private static void writeNumber(NodeName server, Path dataDir) {
@@ -212,9 +238,9 @@ public record ClusterFiles(Path directory) {
     }
 
     /**
-     * Writes the properties file of every node of a cluster in KRaft mode, each of them broker and controller.
+     * Writes the properties file of every node of a cluster in KRaft mode. Each of them is a broker.
      *
-     * @param controllerPorts the controller port of each node, by id
+     * @param controllerPorts the controller port of each node that is also a controller, by id
      * @param overrides returns the settings of a node, by its id
      */
     public void writeQuorumProperties(
@@ -259,12 +285,15 @@ public record ClusterFiles(Path directory) {
 
     Map<String, String> quorumProperties(ClusterState state, SortedMap<Integer, Integer> controllerPorts, int id) {
         Map<String, String> properties = new LinkedHashMap<>();
-        properties.put("process.roles", "broker,controller");
+        boolean isVoter = controllerPorts.containsKey(id);
+        properties.put("process.roles", isVoter ? "broker,controller" : "broker");
         properties.put("node.id", Integer.toString(id));
         properties.put(
                 "listeners",
-                listener(state, id) + ",CONTROLLER://" + state.hostOf(NodeName.broker(id)) + ":"
-                        + controllerPorts.get(id));
+                listener(state, id)
+                        + (isVoter
+                                ? ",CONTROLLER://" + state.hostOf(NodeName.broker(id)) + ":" + controllerPorts.get(id)
+                                : ""));
         properties.put("controller.listener.names", "CONTROLLER");
         properties.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
         properties.put(

@@ -52,11 +52,16 @@ final class ClusterOptions {
     /** Fails at once where a broker would wait for ZooKeeper in vain. */
     void requireZooKeeperFor(List<NodeName> nodes, LocalCluster cluster) {
         boolean isOwn = cluster.zooKeeperConnect().startsWith(cluster.state().zooKeeperConnect());
+        long servers = cluster.state().zooKeepers().stream()
+                .filter(server ->
+                        nodes.contains(server) || cluster.stateOf(server).alive())
+                .count();
         if (isOwn
-                && !nodes.contains(NodeName.ZOOKEEPER)
-                && !cluster.stateOf(NodeName.ZOOKEEPER).alive()) {
-            throw new CommandFailure("a broker needs ZooKeeper, which is not running; start it with: "
-                    + asTyped("start") + " zookeeper");
+                && nodes.stream().anyMatch(NodeName::isBroker)
+                && !cluster.state().isQuorum(servers)) {
+            throw new CommandFailure(
+                    "a broker needs ZooKeeper, which " + (servers == 0 ? "is not running" : "has no quorum")
+                            + "; start it with: " + asTyped("start") + " zookeeper");
         }
     }
 

@@ -92,6 +92,34 @@ public record ClusterState(
                 .toList();
     }
 
+    public boolean hasEnsemble() {
+        return zooKeeperPorts.size() > 1;
+    }
+
+    /** Whether so many ZooKeeper servers are a majority. */
+    boolean isQuorum(long servers) {
+        return 2 * servers > zooKeeperPorts.size();
+    }
+
+    /** The name of a node in listings. In an ensemble the first server has its number too, since "zookeeper" means all of them. */
+    String nameOf(NodeName node) {
+        return isFirstOfEnsemble(node) ? node + "-1" : node.toString();
+    }
+
+    /** The name of a node as a {@link Target}. */
+    String targetOf(NodeName node) {
+        return node.isBroker() ? Integer.toString(node.brokerId()) : nameOf(node);
+    }
+
+    /** The name of a node in messages. */
+    public String displayNameOf(NodeName node) {
+        return node.displayName() + (isFirstOfEnsemble(node) ? " 1" : "");
+    }
+
+    private boolean isFirstOfEnsemble(NodeName node) {
+        return hasEnsemble() && node.equals(NodeName.ZOOKEEPER);
+    }
+
     /** The connect string of all ZooKeeper servers. */
     public String zooKeeperConnect() {
         return zooKeepers().stream().map(this::addressOf).collect(Collectors.joining(","));
@@ -114,7 +142,7 @@ public record ClusterState(
     }
 
     /** Host and port. */
-    String addressOf(NodeName node) {
+    public String addressOf(NodeName node) {
         return hostOf(node) + ":" + portOf(node);
     }
 

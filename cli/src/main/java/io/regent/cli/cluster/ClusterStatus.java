@@ -23,9 +23,15 @@ import java.util.Optional;
 record ClusterStatus(String bootstrap, List<Node> nodes, ActiveController controller, Optional<String> problem) {
     private static final int ZOOKEEPER_TIMEOUT_MS = 3_000;
 
-    /** @param registered empty for ZooKeeper, and if ZooKeeper could not be read */
+    /**
+     * @param label the name in listings
+     * @param mode the role of a server in its ensemble; empty for other nodes, and while it does not serve
+     * @param registered empty for ZooKeeper, and if ZooKeeper could not be read
+     */
     record Node(
             NodeName name,
+            String label,
+            Optional<String> mode,
             String address,
             ProcessState state,
             Optional<Boolean> registered,
@@ -34,9 +40,14 @@ record ClusterStatus(String bootstrap, List<Node> nodes, ActiveController contro
             Optional<String> page) {}
 
     static ClusterStatus read(LocalCluster cluster) {
-        ProcessState zooKeeper = cluster.stateOf(NodeName.ZOOKEEPER);
-        if (zooKeeper != ProcessState.RUNNING) {
-            return withoutZooKeeper(cluster, "ZooKeeper is " + word(zooKeeper));
+        int running = cluster.runningZooKeepers().size();
+        if (!cluster.state().isQuorum(running)) {
+            return withoutZooKeeper(
+                    cluster,
+                    cluster.state().hasEnsemble()
+                            ? "ZooKeeper has no quorum, with " + running + " of "
+                                    + cluster.state().zooKeepers().size() + " servers running"
+                            : "ZooKeeper is " + word(cluster.stateOf(NodeName.ZOOKEEPER)));
         }
         try (ZooKeeperView view = cluster.viewZooKeeper(ZOOKEEPER_TIMEOUT_MS)) {
             return new ClusterStatus(
@@ -58,8 +69,13 @@ record ClusterStatus(String bootstrap, List<Node> nodes, ActiveController contro
         List<Node> nodes = new ArrayList<>();
         for (NodeName name : cluster.nodes()) {
             ProcessState state = cluster.stateOf(name);
+            boolean hasMode = !name.isBroker()
+                    && state == ProcessState.RUNNING
+                    && cluster.state().hasEnsemble();
             nodes.add(new Node(
                     name,
+                    cluster.state().nameOf(name),
+                    hasMode ? cluster.zooKeeperMode(name) : Optional.empty(),
                     cluster.state().addressOf(name),
                     state,
                     registered.filter(ids -> name.isBroker()).map(ids -> ids.contains(name.brokerId())),
@@ -81,10 +97,10 @@ record ClusterStatus(String bootstrap, List<Node> nodes, ActiveController contro
         TextTable table = new TextTable("ID", "ADDRESS", "STATE", "ROLE", "PID", "LOG");
         for (Node node : nodes) {
             table.row(
-                    node.name().asTarget(),
+                    node.name().isBroker() ? Integer.toString(node.name().brokerId()) : node.label(),
                     node.address(),
                     state(node),
-                    role(node.name()),
+                    role(node.name()) + node.mode().map(" "::concat).orElse(""),
                     node.pid().map(String::valueOf).orElse("-"),
                     node.log().toString());
         }
@@ -129,14 +145,24 @@ record ClusterStatus(String bootstrap, List<Node> nodes, ActiveController contro
 
     private static Map<String, ?> document(Node node) {
         return ImmutableMap.of(
-                "name", node.name(),
-                "id", Optional.of(node.name()).filter(NodeName::isBroker).map(NodeName::brokerId),
-                "address", node.address(),
-                "state", word(node.state()),
-                "registered", node.registered(),
-                "pid", node.pid(),
-                "log", node.log(),
-                "page", node.page());
+                "name",
+                node.label(),
+                "id",
+                Optional.of(node.name()).filter(NodeName::isBroker).map(NodeName::brokerId),
+                "address",
+                node.address(),
+                "state",
+                word(node.state()),
+                "registered",
+                node.registered(),
+                "pid",
+                node.pid(),
+                "log",
+                node.log(),
+                "page",
+                node.page(),
+                "mode",
+                node.mode());
     }
 
     private static String word(ProcessState state) {

@@ -53,12 +53,17 @@ final class KillCommand implements Runnable {
             // nothing.
             Map<NodeName, Long> pids = new LinkedHashMap<>();
             for (NodeName node : Target.resolve(wanted, cluster)) {
-                if (cluster.stateOf(node).alive() || !wanted.contains(new Target.All())) {
+                boolean isOneOfMany = wanted.contains(new Target.All())
+                        || (!node.isBroker()
+                                && wanted.contains(new Target.ZooKeeper())
+                                && cluster.state().hasEnsemble());
+                if (cluster.stateOf(node).alive() || !isOneOfMany) {
                     pids.put(node, cluster.pidOf(node));
                 }
             }
             if (pids.isEmpty()) {
-                throw new CommandFailure("no node is running");
+                throw new CommandFailure(
+                        wanted.contains(new Target.All()) ? "no node is running" : "ZooKeeper is not running");
             }
             // The brokers end first, since a controlled shutdown needs ZooKeeper.
             send(cluster, Maps.filterKeys(pids, NodeName::isBroker));
@@ -71,20 +76,25 @@ final class KillCommand implements Runnable {
         pids.forEach((node, pid) -> {
             boolean ends = signal == Signal.KILL || signal == Signal.TERM;
             if (ends && !cluster.awaitEnd(node, END_TIMEOUT_MS)) {
-                throw new CommandFailure(node.displayName() + " (pid " + pid + ") is still running "
+                throw new CommandFailure(cluster.state().displayNameOf(node) + " (pid " + pid + ") is still running "
                         + END_TIMEOUT_MS / 1000 + " s after " + signal);
             }
             spec.commandLine()
                     .getOut()
-                    .println("Sent " + signal + " to " + node.displayName() + " (pid " + pid + ")" + next(node));
+                    .println("Sent " + signal + " to " + cluster.state().displayNameOf(node) + " (pid " + pid + ")"
+                            + next(cluster, node));
         });
     }
 
-    private String next(NodeName node) {
+    private String next(LocalCluster cluster, NodeName node) {
         return switch (signal) {
-            case STOP -> "; resume it with: " + options.asTyped("kill") + " " + node.asTarget() + " --signal CONT";
+            case STOP ->
+                "; resume it with: " + options.asTyped("kill") + " "
+                        + cluster.state().targetOf(node) + " --signal CONT";
             case CONT -> "";
-            case KILL, TERM -> "; restart it with: " + options.asTyped("start") + " " + node.asTarget();
+            case KILL, TERM ->
+                "; restart it with: " + options.asTyped("start") + " "
+                        + cluster.state().targetOf(node);
         };
     }
 }

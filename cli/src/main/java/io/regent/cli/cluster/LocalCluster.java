@@ -15,6 +15,7 @@ import io.regent.cli.node.ProcessState;
 import io.regent.cli.node.ProcessTable;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.Signal;
+import io.regent.cli.node.ZooKeeperProbe;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.controller.zk.client.ZkSecurity;
 import java.io.IOException;
@@ -44,6 +45,8 @@ public final class LocalCluster {
 
     /** Added to timeouts for ZooKeeper over TLS: the first handshake of a JVM loads hundreds of classes, on both sides. */
     private static final int HANDSHAKE_MS = 15_000;
+
+    private static final int PROBE_TIMEOUT_MS = 2_000;
 
     static final int PAGE_PORT = 10_000;
     private static final int MAX_PORT = 65_535;
@@ -112,6 +115,35 @@ public final class LocalCluster {
                 .orElse(state.zooKeeperConnect());
     }
 
+    /** As {@link #zooKeeperConnect}, but without the dead and paused servers of its own ensemble, on which a command would wait. */
+    public String runningZooKeeperConnect() {
+        List<String> running =
+                runningZooKeepers().stream().map(state::addressOf).toList();
+        return running.isEmpty()
+                ? zooKeeperConnect()
+                : zooKeeperConnect().replace(state.zooKeeperConnect(), String.join(",", running));
+    }
+
+    /** The ZooKeeper servers that are neither dead nor paused. */
+    public List<NodeName> runningZooKeepers() {
+        return state.zooKeepers().stream()
+                .filter(server -> stateOf(server) == ProcessState.RUNNING)
+                .toList();
+    }
+
+    /** The role that a running server reports, such as "leader" or "follower"; empty while it does not serve. */
+    Optional<String> zooKeeperMode(NodeName server) {
+        ZkSecurity security = clientSettings().zooKeeper();
+        return ZooKeeperProbe.mode(hostOf(server), portOf(server), withHandshake(PROBE_TIMEOUT_MS, security), security);
+    }
+
+    /** The leader of the ensemble; empty during an election, and for a single server. */
+    public Optional<NodeName> zooKeeperLeader() {
+        return runningZooKeepers().stream()
+                .filter(server -> zooKeeperMode(server).equals(Optional.of(ZooKeeperProbe.LEADER)))
+                .findFirst();
+    }
+
     /** The {@code bootstrap.servers} of the cluster's clients. */
     public String bootstrap() {
         return String.join(",", brokers().stream().map(state::addressOf).toList());
@@ -127,7 +159,7 @@ public final class LocalCluster {
     /** @throws CommandFailure if ZooKeeper does not respond in time, or refuses the login */
     ZooKeeperView viewZooKeeper(int timeoutMs) {
         ZkSecurity security = clientSettings().zooKeeper();
-        return ZooKeeperView.connect(zooKeeperConnect(), withHandshake(timeoutMs, security), security);
+        return ZooKeeperView.connect(runningZooKeeperConnect(), withHandshake(timeoutMs, security), security);
     }
 
     static int withHandshake(int timeoutMs, ZkSecurity security) {
@@ -173,14 +205,14 @@ public final class LocalCluster {
         return state.processOf(node)
                 .filter(process -> ProcessTable.stateOf(process).alive())
                 .map(NodeProcess::pid)
-                .orElseThrow(() -> new CommandFailure(node.displayName() + " is not running"));
+                .orElseThrow(() -> new CommandFailure(state.displayNameOf(node) + " is not running"));
     }
 
     /** @throws CommandFailure naming the port and its node, when one of the ports is taken */
     public void requireFreePorts(List<NodeName> wanted) {
         for (NodeName node : wanted) {
             if (!FreePorts.isFree(portOf(node))) {
-                throw new CommandFailure("port " + portOf(node) + " is already in use, and " + node.displayName()
+                throw new CommandFailure("port " + portOf(node) + " is already in use, and " + state.displayNameOf(node)
                         + " needs it (choose another with " + (node.isBroker() ? "--port" : "--zookeeper-port") + ")");
             }
         }
@@ -211,16 +243,16 @@ public final class LocalCluster {
         try {
             if (!process.waitFor(GRACE_MS, TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
-                throw new CommandFailure("the preparation of " + node.displayName() + " did not finish within "
+                throw new CommandFailure("the preparation of " + state.displayNameOf(node) + " did not finish within "
                         + GRACE_MS / 1_000 + " s (log: " + files.log(node) + ")");
             }
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted while preparing " + node.displayName(), e);
+            throw new CommandFailure("interrupted while preparing " + state.displayNameOf(node), e);
         }
         if (process.exitValue() != 0) {
-            throw new CommandFailure("the preparation of " + node.displayName() + " failed: "
+            throw new CommandFailure("the preparation of " + state.displayNameOf(node) + " failed: "
                     + NodeLog.reason(files.log(node)) + " (log: " + files.log(node) + ")");
         }
     }
@@ -228,7 +260,7 @@ public final class LocalCluster {
     /** @throws CommandFailure with the reason from its log, when the node's process has ended */
     public void requireAlive(NodeName node) {
         if (!stateOf(node).alive()) {
-            throw new CommandFailure(node.displayName() + " did not start: " + NodeLog.reason(files.log(node))
+            throw new CommandFailure(state.displayNameOf(node) + " did not start: " + NodeLog.reason(files.log(node))
                     + " (log: " + files.log(node) + ")");
         }
     }

@@ -59,11 +59,14 @@ final class LogsCommand implements Callable<Integer> {
         LocalCluster cluster = options.requireCluster();
         List<NodeName> nodes = Target.resolve(wanted, cluster);
         PrintWriter out = spec.commandLine().getOut();
-        int width =
-                nodes.stream().mapToInt(node -> node.toString().length()).max().orElseThrow();
+        int width = nodes.stream()
+                .mapToInt(node -> cluster.state().nameOf(node).length())
+                .max()
+                .orElseThrow();
         List<LogTail> tails = new ArrayList<>();
         for (NodeName node : nodes) {
-            String prefix = nodes.size() == 1 ? "" : Strings.padEnd(node.toString(), width, ' ') + " | ";
+            String prefix =
+                    nodes.size() == 1 ? "" : Strings.padEnd(cluster.state().nameOf(node), width, ' ') + " | ";
             tails.add(new LogTail(cluster.files().log(node), lines, line -> out.println(prefix + printable(line))));
         }
         tails.forEach(LogTail::readLines);

@@ -49,13 +49,8 @@ public record NodeName(int brokerId) {
     }
 
     /** The number of a ZooKeeper server, from 1 on. */
-    int zooKeeperNumber() {
+    public int zooKeeperNumber() {
         return -brokerId;
-    }
-
-    /** The name as a {@link Target}. */
-    String asTarget() {
-        return isBroker() ? Integer.toString(brokerId) : toString();
     }
 
     /** The name for messages. */

@@ -7,6 +7,8 @@ import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.ZooKeeperProbe;
 import io.regent.controller.zk.client.ZkSecurity;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -47,14 +49,30 @@ public final class Readiness {
 
     /** Waits until all ZooKeeper servers respond. */
     public void awaitZooKeeper() {
+        awaitZooKeeper(cluster.state().zooKeepers());
+    }
+
+    /** Waits until these servers listen, which is all that they can do without a quorum. */
+    void awaitListening(List<NodeName> servers) {
+        servers.forEach(server -> await(server, () -> listens(server)));
+    }
+
+    private boolean listens(NodeName server) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(cluster.hostOf(server), cluster.portOf(server)), PROBE_TIMEOUT_MS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Waits until these servers serve. */
+    void awaitZooKeeper(List<NodeName> servers) {
         ZkSecurity security = settings.zooKeeper();
         int probeMs = LocalCluster.withHandshake(PROBE_TIMEOUT_MS, security);
-        cluster.state()
-                .zooKeepers()
-                .forEach(server -> await(
-                        server,
-                        () -> ZooKeeperProbe.serves(
-                                cluster.hostOf(server), cluster.portOf(server), probeMs, security)));
+        servers.forEach(server -> await(
+                server,
+                () -> ZooKeeperProbe.serves(cluster.hostOf(server), cluster.portOf(server), probeMs, security)));
     }
 
     /** Waits until the metadata of each of these brokers has all of them and a controller. */
@@ -123,11 +141,12 @@ public final class Readiness {
         while (!check.holds()) {
             cluster.requireAlive(node);
             if (System.nanoTime() > deadline) {
-                throw new CommandFailure(node.displayName() + " is not ready after " + timeoutMs / 1000 + " s"
-                        + lastError + " (log: " + cluster.files().log(node) + ")");
+                throw new CommandFailure(cluster.state().displayNameOf(node) + " is not ready after " + timeoutMs / 1000
+                        + " s" + lastError + " (log: " + cluster.files().log(node) + ")");
             }
             if (Thread.currentThread().isInterrupted()) {
-                throw new CommandFailure("interrupted while waiting for " + node.displayName());
+                throw new CommandFailure(
+                        "interrupted while waiting for " + cluster.state().displayNameOf(node));
             }
             LockSupport.parkNanos(intervalNanos);
         }

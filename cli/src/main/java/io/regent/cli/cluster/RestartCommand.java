@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -62,7 +63,12 @@ final class RestartCommand implements Runnable {
                 // One of them may still be catching up after an earlier start.
                 awaitInSync(cluster, running);
             }
-            for (NodeName node : ordered(running, ClusterStatus.read(cluster).controller())) {
+            // ZooKeeper's leader restarts after its followers, so that there is only one election.
+            Optional<NodeName> leader = cluster.zooKeeperLeader();
+            List<NodeName> leaderLast = running.stream()
+                    .sorted(Comparator.comparing(node -> leader.equals(Optional.of(node))))
+                    .toList();
+            for (NodeName node : ordered(leaderLast, ClusterStatus.read(cluster).controller())) {
                 restart(cluster, List.of(node), out);
             }
         }
@@ -79,7 +85,8 @@ final class RestartCommand implements Runnable {
     private void restart(LocalCluster cluster, List<NodeName> nodes, PrintWriter out) {
         nodes.stream()
                 .filter(node -> cluster.stateOf(node).alive())
-                .forEach(node -> out.println("Stopping " + node.displayName() + " (pid " + cluster.pidOf(node) + ")"));
+                .forEach(node -> out.println(
+                        "Stopping " + cluster.state().displayNameOf(node) + " (pid " + cluster.pidOf(node) + ")"));
         cluster.stop(nodes);
         StartCommand.start(cluster, nodes, out);
         awaitInSync(cluster, nodes);

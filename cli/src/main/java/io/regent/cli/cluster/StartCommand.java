@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +22,7 @@ final class StartCommand implements Runnable {
             arity = "1..*",
             paramLabel = "ID",
             completionCandidates = Words.class,
-            description = "A broker id, zookeeper, or all.")
+            description = "A broker id, zookeeper (all its servers), zookeeper-N, or all.")
     private List<String> targets;
 
     @Spec
@@ -38,7 +39,9 @@ final class StartCommand implements Runnable {
     public void run() {
         List<Target> wanted = Target.parse(targets);
         if (wanted.stream()
-                .anyMatch(target -> target instanceof Target.Controller || target instanceof Target.LeaderOf)) {
+                .anyMatch(target -> target instanceof Target.Controller
+                        || target instanceof Target.LeaderOf
+                        || target instanceof Target.ZooKeeperLeader)) {
             throw new CommandFailure("start takes broker ids, zookeeper or all, not: " + String.join(" ", targets));
         }
         PrintWriter out = spec.commandLine().getOut();
@@ -48,10 +51,12 @@ final class StartCommand implements Runnable {
             for (NodeName node : Target.resolve(wanted, cluster)) {
                 switch (cluster.stateOf(node)) {
                     case PAUSED ->
-                        throw new CommandFailure(node.displayName() + " is paused; resume it with: "
-                                + options.asTyped("kill") + " " + node.asTarget() + " --signal CONT");
+                        throw new CommandFailure(cluster.state().displayNameOf(node) + " is paused; resume it with: "
+                                + options.asTyped("kill") + " "
+                                + cluster.state().targetOf(node) + " --signal CONT");
                     case RUNNING ->
-                        out.println(node.displayName() + " is already running (pid " + cluster.pidOf(node) + ")");
+                        out.println(cluster.state().displayNameOf(node) + " is already running (pid "
+                                + cluster.pidOf(node) + ")");
                     case GONE -> dead.add(node);
                 }
             }
@@ -69,13 +74,25 @@ final class StartCommand implements Runnable {
         Readiness readiness = new Readiness(cluster, ClusterOptions.START_TIMEOUT_MS);
         List<NodeName> brokers = nodes.stream().filter(NodeName::isBroker).toList();
         if (brokers.size() < nodes.size()) {
-            nodes.stream().filter(node -> !node.isBroker()).forEach(cluster::start);
-            readiness.awaitZooKeeper();
+            List<NodeName> servers =
+                    nodes.stream().filter(node -> !node.isBroker()).toList();
+            List<NodeName> running = Stream.concat(servers.stream(), cluster.runningZooKeepers().stream())
+                    .toList();
+            servers.forEach(cluster::start);
+            if (brokers.isEmpty() && !cluster.state().isQuorum(running.size())) {
+                readiness.awaitListening(servers);
+                servers.forEach(server -> out.printf(
+                        "Started %s (pid %d); it serves once a majority of the servers is running.%n",
+                        cluster.state().displayNameOf(server), cluster.pidOf(server)));
+                return;
+            }
+            readiness.awaitZooKeeper(running);
         }
         brokers.forEach(cluster::start);
         readiness.awaitBrokers(brokers);
         double seconds = (System.nanoTime() - startedNanos) / 1e9;
         nodes.forEach(node -> out.printf(
-                "Started %s (pid %d); it serves after %.1f s.%n", node.displayName(), cluster.pidOf(node), seconds));
+                "Started %s (pid %d); it serves after %.1f s.%n",
+                cluster.state().displayNameOf(node), cluster.pidOf(node), seconds));
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Nearest;
+import io.regent.cli.common.Units;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.ZooKeeperView;
 import java.util.ArrayList;
@@ -16,7 +17,8 @@ import java.util.function.ToIntFunction;
 /** The nodes that a command applies to, as named by the user. */
 sealed interface Target {
     /** For the help of a parameter. */
-    String HELP = "A broker id, controller, leader-of TOPIC-PARTITION, zookeeper, or all.";
+    String HELP =
+            "A broker id, controller, leader-of TOPIC-PARTITION, zookeeper (all its servers), zookeeper-N, zookeeper-leader, or all.";
 
     int ZOOKEEPER_TIMEOUT_MS = 5_000;
 
@@ -26,8 +28,14 @@ sealed interface Target {
     /** The active controller. */
     record Controller() implements Target {}
 
-    /** The cluster's ZooKeeper. */
+    /** All servers of the cluster's ZooKeeper. */
     record ZooKeeper() implements Target {}
+
+    /** One ZooKeeper server, counted from 1. */
+    record ZooKeeperServer(int number) implements Target {}
+
+    /** The leader of the ensemble. */
+    record ZooKeeperLeader() implements Target {}
 
     /** The leader of this partition. */
     record LeaderOf(String topic, int partition) implements Target {}
@@ -37,7 +45,8 @@ sealed interface Target {
 
     /** The words for targets, for completion. */
     final class Words implements Iterable<String> {
-        private static final List<String> ALL = List.of("controller", "leader-of", "zookeeper", "all");
+        private static final List<String> ALL =
+                List.of("controller", "leader-of", "zookeeper", "zookeeper-leader", "all");
 
         @Override
         public Iterator<String> iterator() {
@@ -60,12 +69,19 @@ sealed interface Target {
                     switch (word) {
                         case "controller" -> new Controller();
                         case "zookeeper" -> new ZooKeeper();
+                        case "zookeeper-leader" -> new ZooKeeperLeader();
                         case "all" -> new All();
                         case "leader-of" -> leaderOf(words);
-                        default -> new Broker(number(word).orElseThrow(() -> unknown(word)));
+                        default -> numbered(word);
                     });
         }
         return targets.isEmpty() ? List.of(new All()) : targets;
+    }
+
+    private static Target numbered(String word) {
+        String digits = word.replaceFirst("^zookeeper-", "");
+        int number = number(digits).orElseThrow(() -> unknown(word));
+        return digits.equals(word) ? new Broker(number) : new ZooKeeperServer(number);
     }
 
     private static CommandFailure unknown(String word) {
@@ -110,7 +126,14 @@ sealed interface Target {
     private List<NodeName> in(LocalCluster cluster) {
         return switch (this) {
             case All all -> cluster.nodes();
-            case ZooKeeper zooKeeper -> List.of(NodeName.ZOOKEEPER);
+            case ZooKeeper zooKeeper -> cluster.state().zooKeepers();
+            case ZooKeeperServer server -> server(cluster, server.number());
+            case ZooKeeperLeader leader ->
+                List.of(cluster.zooKeeperLeader()
+                        .orElseThrow(() -> new CommandFailure(
+                                cluster.state().hasEnsemble()
+                                        ? "ZooKeeper has no leader now"
+                                        : "a single ZooKeeper server has no leader; its target is zookeeper")));
             case Broker broker -> member(cluster, broker.id());
             case Controller controller ->
                 read(
@@ -141,5 +164,14 @@ sealed interface Target {
             throw new CommandFailure("there is no broker " + id + " in this cluster; it has " + ids);
         }
         return List.of(NodeName.broker(id));
+    }
+
+    private static List<NodeName> server(LocalCluster cluster, int number) {
+        int servers = cluster.state().zooKeepers().size();
+        if (number < 1 || number > servers) {
+            throw new CommandFailure("there is no zookeeper-" + number + " in this cluster; it has "
+                    + Units.count(servers, "ZooKeeper server"));
+        }
+        return List.of(NodeName.zooKeeper(number));
     }
 }

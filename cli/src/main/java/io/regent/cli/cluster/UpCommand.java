@@ -3,9 +3,11 @@ package io.regent.cli.cluster;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Nearest;
 import io.regent.cli.common.Terminal;
+import io.regent.cli.common.Units;
 import io.regent.cli.node.ClassArchive;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,6 +40,8 @@ final class UpCommand implements Runnable {
     /** More than one machine can run; guards against a typing error. */
     private static final int MAX_BROKERS = 64;
 
+    private static final int MAX_ZOOKEEPERS = 7;
+
     @Mixin
     private ClusterOptions options;
 
@@ -49,7 +54,16 @@ final class UpCommand implements Runnable {
             description = "Port of broker 1; the other brokers use the following ports (default: 9092).")
     private Integer port;
 
-    @Option(names = "--zookeeper-port", paramLabel = "PORT", description = "Port of ZooKeeper (default: 2181).")
+    @Option(
+            names = "--zookeepers",
+            paramLabel = "N",
+            description = "Number of ZooKeeper servers of a new cluster; 3 survive the loss of one (default: 1).")
+    private Integer zooKeepers;
+
+    @Option(
+            names = "--zookeeper-port",
+            paramLabel = "PORT",
+            description = "Port of ZooKeeper; further servers use the following ports (default: 2181).")
     private Integer zooKeeperPort;
 
     @Option(names = "--override", paramLabel = "KEY=VALUE", description = "A setting for all brokers; may be repeated.")
@@ -74,6 +88,9 @@ final class UpCommand implements Runnable {
             Optional<LocalCluster> known = options.cluster();
             checkSecurity(known.isPresent(), out);
             ClusterState wanted = layout(known.map(LocalCluster::state).orElse(DEFAULT));
+            known.map(LocalCluster::state)
+                    .filter(ClusterState::hasZooKeeper)
+                    .ifPresent(stored -> requireSameServers(stored, wanted));
             LocalCluster cluster = known.filter(UpCommand::hasRunningNode)
                     .map(running -> complete(running, wanted, out))
                     .orElseGet(() -> startStopped(known.map(LocalCluster::state), wanted, out));
@@ -108,20 +125,34 @@ final class UpCommand implements Runnable {
         if (firstPort + count - 1 > MAX_PORT) {
             throw new CommandFailure("the last broker's port would be above " + MAX_PORT);
         }
-        ClusterState planned = ClusterState.planned(
-                checked(
-                        zooKeeperPort,
-                        (base.hasZooKeeper() ? base : DEFAULT).zooKeeperPort(),
-                        "--zookeeper-port",
-                        MAX_PORT),
-                firstPort,
-                count);
+        List<Integer> serverPorts = zooKeeperPorts(base.hasZooKeeper() ? base : DEFAULT);
+        ClusterState planned = ClusterState.planned(serverPorts.getFirst(), firstPort, count);
         boolean sameBrokers = count == base.brokerPorts().size()
                 && base.brokerPorts().firstEntry().getValue() == firstPort;
-        return new ClusterState(
-                planned.zooKeeperPort() == base.zooKeeperPort() ? base.zooKeeperPorts() : planned.zooKeeperPorts(),
-                sameBrokers ? base.brokerPorts() : planned.brokerPorts(),
-                Map.of());
+        SortedMap<Integer, Integer> brokerPorts = sameBrokers ? base.brokerPorts() : planned.brokerPorts();
+        if (!Collections.disjoint(serverPorts, brokerPorts.values())) {
+            throw new CommandFailure("ZooKeeper's ports " + serverPorts + " overlap the brokers' ports "
+                    + brokerPorts.values() + "; change --zookeeper-port or --port");
+        }
+        return new ClusterState(serverPorts, brokerPorts, Map.of());
+    }
+
+    private List<Integer> zooKeeperPorts(ClusterState base) {
+        int count = checked(zooKeepers, base.zooKeepers().size(), "--zookeepers", MAX_ZOOKEEPERS);
+        int first = checked(zooKeeperPort, base.zooKeeperPort(), "--zookeeper-port", MAX_PORT - count + 1);
+        return first == base.zooKeeperPort() && count == base.zooKeepers().size()
+                ? base.zooKeeperPorts()
+                : IntStream.range(first, first + count).boxed().toList();
+    }
+
+    /** Added servers could form a quorum without the data, and removed ones could be the only ones with the last writes. */
+    private void requireSameServers(ClusterState stored, ClusterState wanted) {
+        if (stored.zooKeepers().size() != wanted.zooKeepers().size()) {
+            throw new CommandFailure("the cluster in " + options.files().directory() + " was created with "
+                    + Units.count(stored.zooKeepers().size(), "ZooKeeper server")
+                    + ", and changing their number could lose its metadata; choose another --dir, or delete it with: "
+                    + options.asTyped("down") + " --purge");
+        }
     }
 
     private static boolean hasRunningNode(LocalCluster cluster) {
@@ -217,7 +248,9 @@ final class UpCommand implements Runnable {
     private static void bringUp(LocalCluster cluster, List<NodeName> missing, PrintWriter out) {
         long started = System.nanoTime();
         out.println("Starting "
-                + String.join(", ", missing.stream().map(NodeName::displayName).toList()) + " in "
+                + String.join(
+                        ", ",
+                        missing.stream().map(cluster.state()::displayNameOf).toList()) + " in "
                 + cluster.files().directory());
         Readiness readiness = new Readiness(cluster, ClusterOptions.START_TIMEOUT_MS);
         missing.stream().filter(node -> !node.isBroker()).forEach(cluster::start);

@@ -3,6 +3,7 @@ package io.regent.cli.node;
 import io.regent.controller.zk.client.ServerStatus;
 import io.regent.controller.zk.client.ZkSecurity;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * Checks whether a ZooKeeper server on this machine serves, with {@code srvr}: the four-letter word that is allowed by default.
@@ -10,6 +11,9 @@ import java.io.IOException;
  * <p>Stateless; any thread.
  */
 public final class ZooKeeperProbe {
+    /** The {@link #mode} of an ensemble's leader. */
+    public static final String LEADER = "leader";
+
     private static final String MODE = "Mode: ";
 
     private ZooKeeperProbe() {}
@@ -31,7 +35,16 @@ public final class ZooKeeperProbe {
 
     /** Whether the server leads its ensemble. */
     public static boolean leads(String host, int port, int timeoutMs, ZkSecurity security) {
-        return status(host, port, timeoutMs, security).contains(MODE + "leader");
+        return status(host, port, timeoutMs, security).contains(MODE + LEADER);
+    }
+
+    /** The server's role, such as "leader", "follower" or "standalone"; empty when it does not serve. */
+    public static Optional<String> mode(String host, int port, int timeoutMs, ZkSecurity security) {
+        return status(host, port, timeoutMs, security)
+                .lines()
+                .filter(line -> line.startsWith(MODE))
+                .map(line -> line.substring(MODE.length()))
+                .findFirst();
     }
 
     private static String status(String host, int port, int timeoutMs, ZkSecurity security) {

@@ -75,6 +75,6 @@ public final class ClusterAccess {
             throw new CommandFailure("the cluster in " + files.directory() + " has no ZooKeeper");
         }
         return OperatedCluster.open(
-                local.zooKeeperConnect(), commandConfig.read().orElseGet(local::clientSettings));
+                local.runningZooKeeperConnect(), commandConfig.read().orElseGet(local::clientSettings));
     }
 }

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.RegentLauncher;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,5 +51,19 @@ class TargetTest {
                         new Target.LeaderOf("a", 0),
                         new Target.ZooKeeper());
         assertThat(Target.parse(List.of())).containsExactly(new Target.All());
+    }
+
+    @Test
+    void zooKeeperMeansAllServersOfAnEnsembleAndANumberMeansOne(@TempDir Path directory) {
+        ClusterState state = new ClusterState(List.of(2181, 2182, 2183), new TreeMap<>(Map.of(1, 9092)), Map.of());
+        LocalCluster cluster = new LocalCluster(new ClusterFiles(directory), new RegentLauncher(), state);
+
+        assertThat(Target.resolve(Target.parse(List.of("zookeeper")), cluster)).hasSize(3);
+        assertThat(state.nameOf(NodeName.ZOOKEEPER)).isEqualTo("zookeeper-1");
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(Target.resolve(Target.parse(List.of(state.targetOf(node))), cluster))
+                        .containsExactly(node));
+        assertThatThrownBy(() -> Target.resolve(Target.parse(List.of("zookeeper-4")), cluster))
+                .hasMessageContaining("it has 3 ZooKeeper servers");
     }
 }

@@ -3,6 +3,7 @@ package io.regent.lab.drill;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ActiveController;
 import io.regent.lab.drill.fault.FailureRules;
+import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.load.DirectWriter;
 import io.regent.lab.drill.load.DrillClients;
@@ -167,23 +168,52 @@ public final class Drill {
     private RoundResult round(DrillContext context, Step step, int number) {
         context.writer().connect(awaitHealth(context).live().values());
         balance();
+        Optional<Casualties> site = step.fault() instanceof LostSite fault
+                ? Optional.of(prepare(context, fault, step.victim().siteIn(number)))
+                : Optional.empty();
+        awaitProducer(context.ledger());
         waiter.sleep(step.pauseMs());
         BrokerView before = awaitHealth(context);
         ActiveController controller =
                 context.controllerWatch().map(ControllerWatch::controller).orElse(before.controller());
-        BrokerAddress victim = choose(step.victim().in(number), before, controller);
+        Casualties casualties =
+                site.orElseGet(() -> Casualties.of(choose(step.victim().in(number), before, controller)));
+        BrokerAddress victim = casualties.victim();
         boolean recovered = !step.diskFailsIn(number) || new DiskFailure(context, victim).run();
-        BrokerView atFault = context.observer().observeWithout(victim).orElse(before);
+        // This also moves the observer's connection to a survivor before the clock starts.
+        BrokerView atFault =
+                context.observer().observeWithout(casualties.brokersIn(before)).orElse(before);
         FailureRules rules = new FailureRules(
                 DrillClients.settingsOf(cluster.clients(), victim.id()),
                 before.live().size());
-        DrillRound round = new DrillRound(context, step, number, atFault, controller, victim, rules);
+        DrillRound round = new DrillRound(context, step, number, atFault, controller, casualties, rules);
         view.round(round.title());
         view.println(round.expectation());
         view.println("");
         RoundResult result = recovered ? round.run() : round.givenUp();
         waiter.sleep(QUIET_MS);
+        if (site.isPresent() && result.recovered()) {
+            context.controllerWatch()
+                    .ifPresent(watch -> watch.moveTo(cluster.zooKeeper().orElseThrow()));
+        }
         return result;
+    }
+
+    private Casualties prepare(DrillContext context, LostSite fault, Victim who) {
+        BrokerView before = awaitHealth(context);
+        SiteSetup setup = new SiteSetup(context, fault, before);
+        return who instanceof Victim.Roles roles
+                ? setup.prepare(roles)
+                : setup.prepare(choose(who, before, before.controller()).id());
+    }
+
+    /** After a cut, the producer may wait for TCP to retransmit long after the cluster has healed. That wait is no part of the next fault. */
+    private void awaitProducer(WriteLedger ledger) {
+        ledger.killed(System.nanoTime());
+        if (!waiter.await(
+                () -> ledger.partitions().stream().allMatch(partition -> partition.writableAgainNanos() != 0))) {
+            throw new CommandFailure("not every partition accepts writes, so the next fault is not injected");
+        }
     }
 
     /** Moves leaders back to the preferred replicas, or the last victim would lead nothing at the next fault. */
@@ -227,6 +257,7 @@ public final class Drill {
                         .orElseThrow(() -> new CommandFailure(
                                 "cannot choose a follower as victim: the controller is the only live broker"));
             case Victim.Broker broker -> broker.id();
+            case Victim.Roles roles -> throw new IllegalStateException("only a host or a rack has roles");
             case Victim.Each each -> throw new IllegalStateException("a round has one kind of victim");
         };
         BrokerAddress victim = before.live().get(id);

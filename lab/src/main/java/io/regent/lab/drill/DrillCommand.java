@@ -299,6 +299,9 @@ public final class DrillCommand implements Callable<Integer> {
         if (failingDisks && (bootstrap != null || mode == KafkaMode.kraft)) {
             throw new CommandFailure("--failing-disks cannot be used with --bootstrap or --mode kraft");
         }
+        if (options.choosesTimes() && (bootstrap != null || mode == KafkaMode.kraft)) {
+            throw new CommandFailure("--zookeeper-times cannot be used with --bootstrap or --mode kraft");
+        }
         if (mode != null || kafkaHome != null) {
             DrillOptions.requireNoPlans(plan, "omit --mode and --kafka-home");
         }

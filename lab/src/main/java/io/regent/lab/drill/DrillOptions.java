@@ -4,10 +4,13 @@ import static io.regent.cli.common.CommandFailure.requireWithin;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
+import io.regent.cli.node.EnsembleTimes;
+import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.ClusterShape;
+import io.regent.lab.drill.system.Site;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,15 +34,29 @@ final class DrillOptions {
     @Option(
             names = "--brokers",
             paramLabel = "N",
-            description = "Number of brokers in the temporary cluster (default: 3, or 4 for a fault that needs more).")
+            description =
+                    "Number of brokers in the temporary cluster (default: 3; 4 for a fault that needs a spare one; 6 for --fault zone).")
     private Integer brokers;
 
     @Option(
             names = "--zookeepers",
             paramLabel = "N",
             description =
-                    "Number of ZooKeeper servers in the temporary cluster (default: 1, or 3 for --fault zookeeper).")
+                    "Number of ZooKeeper servers in the temporary cluster (default: 1, or 3 for --fault zookeeper, host and zone).")
     private Integer zooKeepers;
+
+    /** The choices of {@link EnsembleTimes}, as named on the command line. */
+    enum Times {
+        recommended,
+        usual
+    }
+
+    @Option(
+            names = "--zookeeper-times",
+            paramLabel = "TIMES",
+            description =
+                    "The times of a ZooKeeper ensemble: recommended (those of the production guide) or usual (tickTime=2000, syncLimit=5) (default: recommended).")
+    private Times times;
 
     @Option(
             names = "--partitions",
@@ -125,8 +142,12 @@ final class DrillOptions {
      * @throws CommandFailure naming the wrong option
      */
     ClusterShape shape(DrillPlan plan, boolean failingDisks, Map<String, String> overrides) {
-        int size = brokers != null ? brokers : needs(plan, Need.SPARE_BROKER) ? DEFAULT_BROKERS + 1 : DEFAULT_BROKERS;
-        int servers = zooKeepers != null ? zooKeepers : needs(plan, Need.ENSEMBLE) ? ENSEMBLE : 1;
+        ClusterShape.Layout layout = needs(plan, Need.RACKS)
+                ? ClusterShape.Layout.RACKS
+                : needs(plan, Need.HOSTS) ? ClusterShape.Layout.HOSTS : ClusterShape.Layout.APART;
+        int size = brokers != null ? brokers : defaultBrokers(plan);
+        int servers =
+                zooKeepers != null ? zooKeepers : needs(plan, Need.ENSEMBLE) || needs(plan, Need.HOSTS) ? ENSEMBLE : 1;
         boolean smallDisk = needs(plan, Need.SMALL_DISK);
         requireWithin("--brokers", size, 1, MAX_BROKERS);
         requireWithin("--zookeepers", servers, 1, MAX_ZOOKEEPERS);
@@ -138,9 +159,7 @@ final class DrillOptions {
                         + " is not a broker of the temporary cluster, whose ids are 1 to " + size);
             }
         }
-        if (needs(plan, Need.ENSEMBLE) && servers < ENSEMBLE) {
-            throw new CommandFailure("--fault zookeeper needs an ensemble: use --zookeepers " + ENSEMBLE);
-        }
+        checkEnsemble(plan, size, servers);
         if (failingDisks && smallDisk) {
             throw new CommandFailure("--failing-disks cannot be used with --fault disk");
         }
@@ -163,7 +182,40 @@ final class DrillOptions {
                 smallDisk,
                 secure,
                 overrides,
-                keep);
+                keep,
+                layout,
+                times == Times.usual ? EnsembleTimes.USUAL : EnsembleTimes.RECOMMENDED);
+    }
+
+    private static int defaultBrokers(DrillPlan plan) {
+        if (needs(plan, Need.RACKS)) {
+            return 2 * Site.RACKS;
+        }
+        return needs(plan, Need.SPARE_BROKER) ? DEFAULT_BROKERS + 1 : DEFAULT_BROKERS;
+    }
+
+    private void checkEnsemble(DrillPlan plan, int size, int servers) {
+        if (times != null && servers == 1) {
+            throw new CommandFailure("--zookeeper-times needs an ensemble: use --zookeepers " + ENSEMBLE);
+        }
+        for (Step step : plan.steps()) {
+            String option = "--fault " + step.fault().name();
+            if (step.fault().needs().contains(Need.ENSEMBLE) && servers < ENSEMBLE) {
+                throw new CommandFailure(option + " needs an ensemble: use --zookeepers " + ENSEMBLE);
+            }
+            if (step.fault() instanceof LostSite lost) {
+                // No site is larger than the first.
+                Site largest = lost.around(1, size, servers);
+                if (2 * largest.servers().size() >= servers) {
+                    throw new CommandFailure(
+                            option + " would leave ZooKeeper without a quorum: use --zookeepers " + ENSEMBLE);
+                }
+                if (size < servers) {
+                    throw new CommandFailure(
+                            option + " needs a broker on the host of each ZooKeeper server: use --brokers " + servers);
+                }
+            }
+        }
     }
 
     private void checkDrain(int size) {
@@ -197,7 +249,7 @@ final class DrillOptions {
         if (secure) {
             throw new CommandFailure(SystemOptions.NO_SECURE_KRAFT);
         }
-        if (zooKeepers != null) {
+        if (zooKeepers != null && !needs(plan, Need.HOSTS)) {
             throw new CommandFailure("--zookeepers cannot be used in KRaft mode");
         }
     }
@@ -209,6 +261,11 @@ final class DrillOptions {
     /** Whether {@code --zookeepers} was given. */
     boolean choosesZooKeepers() {
         return zooKeepers != null;
+    }
+
+    /** Whether {@code --zookeeper-times} was given. */
+    boolean choosesTimes() {
+        return times != null;
     }
 
     boolean secure() {

@@ -7,16 +7,20 @@ import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Fault.Effect;
+import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Scene;
 import io.regent.lab.drill.fault.Situation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.observe.ConnectionWatch;
+import io.regent.lab.drill.observe.ControllerWatch;
 import io.regent.lab.drill.report.RoundResult;
 import io.regent.lab.drill.report.TimelineEvent;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
+import io.regent.lab.drill.system.Ensemble;
+import io.regent.lab.drill.system.Site;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -43,12 +47,13 @@ final class DrillRound implements Scene {
     private final Step step;
     private final int number;
     private final BrokerView before;
+    private final Casualties casualties;
     private final BrokerAddress victim;
     private final ActiveController controllerBefore;
     private final Expectation expected;
     private final List<Integer> interrupted;
     private final Map<BrokerAddress, Integer> supervisedStarts = new LinkedHashMap<>();
-    private FailoverTimeline timeline;
+    private volatile FailoverTimeline timeline;
     private int shown;
     private Optional<DrainOutcome> drain = Optional.empty();
 
@@ -63,17 +68,25 @@ final class DrillRound implements Scene {
             int number,
             BrokerView before,
             ActiveController controller,
-            BrokerAddress victim,
+            Casualties casualties,
             FailureRules rules) {
         this.context = context;
         this.step = step;
         this.number = number;
         this.before = before;
-        this.victim = victim;
+        this.casualties = casualties;
+        this.victim = casualties.victim();
         this.controllerBefore = controller;
-        this.expected = step.expected(new Situation(rules, victimWasController(), number));
+        this.expected = step.expected(new Situation(
+                rules,
+                victimWasController(),
+                number,
+                casualties.includesZooKeeperLeader()
+                        ? Optional.of(cluster().nodes().ensemble().times())
+                        : Optional.empty()));
         this.interrupted = before.partitions().entrySet().stream()
-                .filter(partition -> partition.getValue().leader() == victim.id())
+                .filter(partition ->
+                        site().brokers().contains(partition.getValue().leader()))
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();
@@ -84,11 +97,13 @@ final class DrillRound implements Scene {
         String epoch = controllerBefore.epoch() == ActiveController.UNKNOWN_EPOCH
                 ? ""
                 : " in epoch " + controllerBefore.epoch();
-        String role = victimWasController() ? ", the controller" + epoch : "";
+        String role = victimWasController()
+                ? (site().brokers().size() == 1 ? ", the controller" : ", among them the controller") + epoch
+                : "";
         return step.title(
                 number,
-                "broker " + victim.id() + role + ", leader of " + interrupted.size() + " of "
-                        + context.workload().partitions() + " partitions");
+                casualties.brokersText() + role + ", leader of " + interrupted.size() + " of "
+                        + context.workload().partitions() + " partitions" + casualties.serversText());
     }
 
     /** The expected outcome, as a sentence. */
@@ -97,7 +112,7 @@ final class DrillRound implements Scene {
     }
 
     private boolean victimWasController() {
-        return controllerBefore.brokerId() == victim.id();
+        return site().brokers().contains(controllerBefore.brokerId());
     }
 
     RoundResult run() {
@@ -106,7 +121,9 @@ final class DrillRound implements Scene {
         try (ConnectionWatch connection =
                 new ConnectionWatch(context.cluster().clients(), victim, this::connectionClosed)) {
             strike(fault);
-            recovered = awaitRecovery();
+            try (EnsembleMarks marks = casualties.zooKeeperLeader().isPresent() ? watchEnsemble() : null) {
+                recovered = awaitRecovery();
+            }
         } catch (IOException e) {
             throw new CommandFailure(
                     "broker " + victim.id() + " at " + victim.address() + " does not accept connections: "
@@ -123,6 +140,19 @@ final class DrillRound implements Scene {
         context.ledger().noteSilenceUntil(System.nanoTime());
         // The producer's requests to a silent broker wait until it responds again, so later gaps are not outages.
         return result(recovered, fault.effect() == Effect.SILENCE ? gapsUntilRecovery : longestGaps());
+    }
+
+    private EnsembleMarks watchEnsemble() {
+        Ensemble ensemble = cluster().nodes().ensemble();
+        ControllerWatch watch = context.controllerWatch().orElseThrow();
+        return new EnsembleMarks(
+                        ensemble,
+                        casualties.survivorsOf(ensemble),
+                        casualties.zooKeeperLeader().orElseThrow(),
+                        timeline,
+                        server -> watch.moveTo(ensemble.connectString(server)),
+                        watch::commitEmptyTransaction)
+                .start();
     }
 
     private List<List<Gap>> longestGaps() {
@@ -187,17 +217,25 @@ final class DrillRound implements Scene {
 
     private void connectionClosed(long nanos) {
         FailoverTimeline marks = timeline;
-        if (marks != null
-                && marks.markOnce(
-                        Stage.NOTICED, nanos, "by a client: its connection to broker " + victim.id() + " closed")
-                && step.fault().effect() == Effect.DEATH) {
+        if (marks == null) {
+            return;
+        }
+        // The ledger comes first, since the detector trusts it as soon as it sees the mark.
+        if (step.fault().effect() == Effect.DEATH) {
             context.ledger().died(nanos);
         }
+        marks.markOnce(Stage.NOTICED, nanos, "by a client: its connection to broker " + victim.id() + " closed");
     }
 
     private boolean awaitRecovery() {
         RecoveryDetector detector = new RecoveryDetector(
-                context, timeline, step.fault().effect(), expected, victim, controllerBefore, interrupted);
+                context,
+                timeline,
+                step.fault().effect(),
+                expected,
+                casualties.brokersIn(before),
+                controllerBefore,
+                interrupted);
         boolean recovered = await(() -> detector.poll(this::show));
         if (!recovered) {
             timeline.mark(
@@ -218,6 +256,11 @@ final class DrillRound implements Scene {
     @Override
     public BrokerAddress victim() {
         return victim;
+    }
+
+    @Override
+    public Site site() {
+        return casualties.site();
     }
 
     @Override
@@ -258,19 +301,20 @@ final class DrillRound implements Scene {
 
     @Override
     public void mark(Stage stage, String text) {
-        timeline.mark(stage, markNanos(), text);
+        timeline.mark(stage, markNanos(stage), text);
         show();
     }
 
     @Override
     public void mark(Stage stage, BrokerAddress broker, String text) {
-        timeline.mark(stage, markNanos(), broker.id(), text);
+        timeline.mark(stage, markNanos(stage), broker.id(), text);
         show();
     }
 
     /** The first mark is the fault itself, even if a watch saw its effect before the call that caused it returned. */
-    private long markNanos() {
-        return shown == 0 ? timeline.killedNanos() : System.nanoTime();
+    private long markNanos(Stage stage) {
+        boolean failsWithTheFirst = step.fault() instanceof LostSite && (stage == Stage.KILLED || stage == Stage.FAULT);
+        return shown == 0 || failsWithTheFirst ? timeline.killedNanos() : System.nanoTime();
     }
 
     @Override
@@ -350,7 +394,11 @@ final class DrillRound implements Scene {
     private Optional<BrokerView> metadataAbout(BrokerAddress broker) {
         return before.live().size() == 1
                 ? context.observer().observe()
-                : context.observer().observeWithout(broker);
+                : context.observer()
+                        .observeWithout(
+                                site().brokers().contains(broker.id())
+                                        ? casualties.brokersIn(before)
+                                        : List.of(broker));
     }
 
     private void show() {

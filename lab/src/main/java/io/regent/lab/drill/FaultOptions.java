@@ -6,6 +6,7 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Faults;
+import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.PowerCut;
 import io.regent.lab.drill.fault.Victim;
@@ -34,7 +35,8 @@ final class FaultOptions {
                     + " packets), cut-zookeeper (drop those to and from ZooKeeper), znode (delete /controller), session"
                     + " (expire the controller's session), zookeeper (kill ZooKeeper servers), restart (rolling"
                     + " restart), reassign (kill during a reassignment), disk (fill a log directory), power (kill,"
-                    + " discard unflushed data, restart immediately) or drain (drain a broker, and kill the controller twice meanwhile)"
+                    + " discard unflushed data, restart immediately), drain (drain a broker, and kill the controller twice meanwhile),"
+                    + " host (lose a broker with its ZooKeeper server) or zone (lose one of three racks)"
                     + " (default: kill).")
     private String fault;
 
@@ -43,8 +45,16 @@ final class FaultOptions {
             paramLabel = "BROKER",
             completionCandidates = VictimNames.class,
             description =
-                    "controller, leader (of partition 0), follower (the broker other than the controller that leads the most partitions), each (these three in turn) or a broker id (default: controller).")
+                    "controller, leader (of partition 0), follower (the broker other than the controller that leads the most partitions), each (these three in turn) or a broker id (default: controller)."
+                            + " For --fault host and zone also zookeeper-leader, neither or both; each is then controller, zookeeper-leader and neither in turn.")
     private String victim;
+
+    @Option(
+            names = "--by",
+            paramLabel = "MEANS",
+            description =
+                    "For --fault host and zone: kill (kill -9 its processes) or cut (drop its packets) (default: kill).")
+    private LostSite.Means means;
 
     @Option(
             names = "--victims",
@@ -106,6 +116,10 @@ final class FaultOptions {
         Victim whom = kind.needs().contains(Need.VICTIM)
                 ? Victim.parse(first(victim, common.victim, "controller"))
                 : new Victim.Controller();
+        if (whom instanceof Victim.Roles && !(kind instanceof LostSite)) {
+            throw new CommandFailure("--victim " + first(victim, common.victim, "")
+                    + " requires --fault host or zone, not " + kind.name());
+        }
         return new Step(
                 kind,
                 whom,
@@ -117,13 +131,18 @@ final class FaultOptions {
 
     private Fault fault(FaultOptions common) {
         Fault kind = Faults.named(first(fault, common.fault, "kill"));
+        if (means != null && !(kind instanceof LostSite)) {
+            throw new CommandFailure("--by requires --fault host or zone, not " + kind.name());
+        }
         if (kind instanceof PowerCut) {
             return powerCut(common);
         }
         if (victims != null || stagger != null || damaged != null) {
             throw new CommandFailure("--victims, --stagger and --damaged require --fault power, not " + kind.name());
         }
-        return kind;
+        return kind instanceof LostSite site
+                ? new LostSite(site.extent(), first(means, common.means, site.means()))
+                : kind;
     }
 
     private PowerCut powerCut(FaultOptions common) {

@@ -44,7 +44,7 @@ final class PlannedFault {
             throw new CommandFailure(Mistakes.notOneOf("the fault", faults, words.getFirst()));
         }
         PlannedFault line = new PlannedFault();
-        CommandLine parser = new CommandLine(line);
+        CommandLine parser = new CommandLine(line).setCaseInsensitiveEnumValuesAllowed(true);
         try {
             var unused = parser.parseArgs(
                     Stream.concat(Stream.of("--fault"), words.stream()).toArray(String[]::new));

@@ -9,8 +9,11 @@ import io.regent.lab.drill.load.PartitionLedger;
 import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -31,25 +34,27 @@ final class RecoveryDetector {
     private final FailoverTimeline timeline;
     private final Effect effect;
     private final Expectation expected;
-    private final BrokerAddress victim;
+    private final List<BrokerAddress> victims;
+    private final List<Integer> victimIds;
     private final ActiveController controllerBefore;
     private final List<Integer> interrupted;
     private final Set<Integer> markedWritable = new HashSet<>();
 
-    /** @param interrupted the partitions that the victim led */
+    /** @param interrupted the partitions that the victims led */
     RecoveryDetector(
             DrillContext context,
             FailoverTimeline timeline,
             Effect effect,
             Expectation expected,
-            BrokerAddress victim,
+            List<BrokerAddress> victims,
             ActiveController controllerBefore,
             List<Integer> interrupted) {
         this.context = context;
         this.timeline = timeline;
         this.effect = effect;
         this.expected = expected;
-        this.victim = victim;
+        this.victims = victims;
+        this.victimIds = victims.stream().map(BrokerAddress::id).toList();
         this.controllerBefore = controllerBefore;
         this.interrupted = interrupted;
     }
@@ -60,7 +65,7 @@ final class RecoveryDetector {
      * @param show displays the new marks; runs before the recovery is marked, so that the recovery is displayed last
      */
     boolean poll(Runnable show) {
-        Optional<BrokerView> seen = context.observer().observeWithout(victim);
+        Optional<BrokerView> seen = context.observer().observeWithout(victims);
         long now = System.nanoTime();
         seen.ifPresent(metadata -> markMetadataChanges(metadata, now));
         boolean writable = switch (effect) {
@@ -90,31 +95,34 @@ final class RecoveryDetector {
 
     /** The producer still waits for the silent broker, so a direct write tests whether the new leaders accept writes. */
     private void writeToNewLeaders(BrokerView metadata) {
-        for (int partition : interrupted) {
-            BrokerView.PartitionView view = metadata.partitions().get(partition);
-            PartitionLedger ledger = context.ledger().partition(partition);
+        Map<BrokerAddress, List<PartitionLedger>> byLeader = new HashMap<>();
+        for (PartitionLedger ledger : context.ledger().partitions()) {
+            BrokerView.PartitionView view = metadata.partitions().get(ledger.partition());
             if (view != null
-                    && view.leader() != victim.id()
-                    && !view.isr().contains(victim.id())
+                    && Collections.disjoint(view.isr(), victimIds)
                     && metadata.live().containsKey(view.leader())
                     && !takesWrites(ledger)) {
-                context.writer().write(metadata.live().get(view.leader()), ledger);
+                byLeader.computeIfAbsent(metadata.live().get(view.leader()), leader -> new ArrayList<>())
+                        .add(ledger);
             }
         }
+        context.writer().write(byLeader);
     }
 
     private void markMetadataChanges(BrokerView metadata, long now) {
         ActiveController controller = metadata.controller();
         boolean watched = context.controllerWatch().isPresent();
         if (!watched
-                && controllerBefore.brokerId() == victim.id()
+                && victimIds.contains(controllerBefore.brokerId())
                 && controller.exists()
-                && controller.brokerId() != victim.id()
+                && !victimIds.contains(controller.brokerId())
                 && !timeline.reached(Stage.ELECTED)) {
             timeline.mark(Stage.ELECTED, now, controller.brokerId(), TermMarks.text(controllerBefore, controller));
         }
         if (expected.otherLeaders()
-                && metadata.ledWithout(victim.id(), context.workload().partitions())) {
+                && victimIds.stream()
+                        .allMatch(
+                                id -> metadata.ledWithout(id, context.workload().partitions()))) {
             timeline.markOnce(
                     Stage.LEADERS_MOVED,
                     now,

@@ -26,7 +26,11 @@ final class TermMarks implements ControllerWatch.Listener {
 
     @Override
     public void elected(ActiveController controller, long nanos) {
-        timeline.mark(Stage.ELECTED, nanos, controller.brokerId(), text(last.getAndSet(controller), controller));
+        ActiveController before = last.getAndSet(controller);
+        // A watch that has moved to another server reports the same term again.
+        if (!controller.equals(before)) {
+            timeline.mark(Stage.ELECTED, nanos, controller.brokerId(), text(before, controller));
+        }
     }
 
     static String text(ActiveController before, ActiveController controller) {

@@ -67,9 +67,9 @@ final class TerminalView implements DrillView {
     private static String colour(Stage stage) {
         return switch (stage) {
             case APPLIED, KILLED, TAILS_LOST, FAULT, STOPPED, GAVE_UP -> RED;
-            case ELECTED, LEADERS_MOVED -> YELLOW;
+            case ZOOKEEPER_ELECTED, ZOOKEEPER_WRITABLE, ELECTED, LEADERS_MOVED -> YELLOW;
             case WRITABLE, RECOVERED, REJOINED, MOVED -> GREEN;
-            case NOTICED, CONTROLLER_GONE, UNDONE, RESTARTED -> "";
+            case NOTICED, ZOOKEEPER_ELECTING, CONTROLLER_GONE, UNDONE, RESTARTED -> "";
         };
     }
 

@@ -4,6 +4,7 @@ import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import io.regent.cli.common.CommandFailure;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Set;
 import javax.management.JMException;
 import javax.management.MBeanServerConnection;
@@ -19,6 +20,10 @@ import javax.management.remote.JMXServiceURL;
  * <p>One thread. The node needs no JVM flag for it: the attach API starts its local JMX agent.
  */
 public final class NodeBeans implements AutoCloseable {
+    /** A connection ends with its node. The periodic check would print a warning about each node that a drill has killed. */
+    private static final Map<String, Long> NO_CONNECTION_CHECKS =
+            Map.of("jmx.remote.x.client.connection.check.period", 0L);
+
     private final JMXConnector connector;
 
     private NodeBeans(JMXConnector connector) {
@@ -30,8 +35,8 @@ public final class NodeBeans implements AutoCloseable {
         try {
             VirtualMachine machine = VirtualMachine.attach(Long.toString(pid));
             try {
-                return new NodeBeans(
-                        JMXConnectorFactory.connect(new JMXServiceURL(machine.startLocalManagementAgent())));
+                return new NodeBeans(JMXConnectorFactory.connect(
+                        new JMXServiceURL(machine.startLocalManagementAgent()), NO_CONNECTION_CHECKS));
             } finally {
                 machine.detach();
             }

@@ -1,6 +1,8 @@
 package io.regent.lab.drill.fault;
 
+import io.regent.cli.node.EnsembleTimes;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * How soon a cluster notices that a node has failed, by its configuration.
@@ -32,6 +34,12 @@ public record FailureRules(Map<String, String> config, int brokers) {
 
     /** The same allowance where Regent promises a fast failover. */
     private static final long PROMPT_FAILOVER_MS = 1_000;
+
+    /** ZooKeeper's election waits 200 ms for further votes, and the followers then synchronize with the winner. */
+    private static final long ELECTION_MS = 500;
+
+    /** The time within which a node leaves a dead ZooKeeper server for one that serves, an election included. */
+    private static final long SESSION_MOVE_MS = 1_000;
 
     /** A write every 20 ms, and a client that learns of the new leader immediately. */
     private static final long HANDOVER_MS = 100;
@@ -82,6 +90,35 @@ public record FailureRules(Map<String, String> config, int brokers) {
                             + ") is declared dead");
         }
         return afterSession(controller);
+    }
+
+    /**
+     * After the loss of brokers together with a ZooKeeper server.
+     *
+     * @param lostLeader the times of the ensemble, if that server was its leader
+     */
+    Limit afterSiteLoss(boolean silent, boolean controller, Optional<EnsembleTimes> lostLeader) {
+        Limit alone = silent ? afterSilence(controller) : afterDeath(controller);
+        boolean bySession = alone.equals(afterSession(controller));
+        if (!silent && !bySession) {
+            return new Limit(
+                    SESSION_MOVE_MS + PROMPT_FAILOVER_MS,
+                    alone.rule() + ", and sessions move to another ZooKeeper server"
+                            + (lostLeader.isPresent() ? " after its election" : ""));
+        }
+        if (lostLeader.isEmpty() || !known()) {
+            return alone;
+        }
+        long noticeMs = silent ? lostLeader.get().silenceMs() : 0;
+        if (bySession) {
+            return new Limit(
+                    alone.waitMs() + noticeMs + ELECTION_MS, alone.rule() + ", counted from ZooKeeper's own election");
+        }
+        // The brokers and the servers notice the silence side by side. Sessions can move only after the election.
+        return new Limit(
+                Math.max(alone.waitMs(), noticeMs + PROMPT_FAILOVER_MS) + ELECTION_MS,
+                alone.rule() + ", and ZooKeeper replaces a silent leader after syncLimit times tickTime (" + noticeMs
+                        + ")");
     }
 
     /** After a node has lost its session with ZooKeeper, or in KRaft mode with the controller. */

@@ -19,7 +19,9 @@ public final class Faults {
             new KillDuringMoves(),
             new FullDisk(),
             new PowerCut(1, 0, 1),
-            new Drain());
+            new Drain(),
+            new LostSite(LostSite.Extent.host, LostSite.Means.kill),
+            new LostSite(LostSite.Extent.zone, LostSite.Means.kill));
 
     private Faults() {}
 

@@ -2,6 +2,7 @@ package io.regent.lab.drill.fault;
 
 import io.regent.lab.drill.fault.Expectation.Controller;
 import io.regent.lab.drill.system.OwnNodes.Servers;
+import java.util.List;
 import java.util.Set;
 
 /** Servers of the ZooKeeper ensemble are killed: in turn its leader, a follower, and all of them. */
@@ -51,7 +52,12 @@ record LostZooKeeper() implements Fault {
 
     @Override
     public void strike(Scene scene) {
-        scene.mark(Stage.FAULT, scene.cluster().nodes().killZooKeeper(in(scene.round())));
+        Servers which = in(scene.round());
+        List<Integer> servers = scene.cluster().nodes().zooKeepers(which);
+        scene.begin();
+        scene.mark(
+                Stage.FAULT,
+                scene.cluster().nodes().killZooKeeper(servers) + (which == Servers.LEADER ? ", the leader" : ""));
     }
 
     @Override

@@ -9,6 +9,10 @@ public enum Need {
     ZOOKEEPER,
     /** Several ZooKeeper servers. */
     ENSEMBLE,
+    /** Hosts with a broker and a ZooKeeper server each, or in KRaft mode a controller. */
+    HOSTS,
+    /** Three racks of such hosts. */
+    RACKS,
     /** A broker without a replica. */
     SPARE_BROKER,
     /** Connections that can be cut. */

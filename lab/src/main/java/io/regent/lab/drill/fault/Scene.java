@@ -2,6 +2,7 @@ package io.regent.lab.drill.fault;
 
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
+import io.regent.lab.drill.system.Site;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -16,6 +17,9 @@ public interface Scene {
 
     /** The broker that the fault hits; for a fault of ZooKeeper or of all brokers, the active controller. */
     BrokerAddress victim();
+
+    /** The victim, and the nodes that fail with it. */
+    Site site();
 
     /**
      * The broker that is the active controller now.

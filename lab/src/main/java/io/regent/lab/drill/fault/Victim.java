@@ -7,7 +7,7 @@ import java.util.List;
 /** The broker that a drill kills. */
 public sealed interface Victim {
     /** The words that {@link #parse} reads. */
-    List<String> NAMES = List.of("controller", "leader", "follower", "each");
+    List<String> NAMES = List.of("controller", "leader", "follower", "each", "zookeeper-leader", "neither", "both");
 
     /** The active controller at the time of the kill. */
     record Controller() implements Victim {}
@@ -28,16 +28,34 @@ public sealed interface Victim {
         return this instanceof Each ? Each.TURNS.get((round - 1) % Each.TURNS.size()) : this;
     }
 
+    /** A host or a rack with a ZooKeeper server, chosen by the two roles that it has or lacks. */
+    record Roles(boolean controller, boolean zooKeeperLeader) implements Victim {
+        private static final List<Victim> TURNS =
+                List.of(new Roles(true, false), new Roles(false, true), new Roles(false, false));
+    }
+
+    /** As {@link #in}, for the loss of a host or a rack. There, the controller means the controller without ZooKeeper's leader. */
+    default Victim siteIn(int round) {
+        return switch (this) {
+            case Each each -> Roles.TURNS.get((round - 1) % Roles.TURNS.size());
+            case Controller controller -> new Roles(true, false);
+            default -> this;
+        };
+    }
+
     /** The broker with this id. */
     record Broker(int id) implements Victim {}
 
-    /** Reads {@code controller}, {@code leader}, {@code follower}, {@code each} or a broker id. */
+    /** Reads one of the {@link #NAMES} or a broker id. */
     static Victim parse(String text) {
         return switch (text) {
             case "controller" -> new Controller();
             case "leader" -> new Leader();
             case "follower" -> new Follower();
             case "each" -> new Each();
+            case "zookeeper-leader" -> new Roles(false, true);
+            case "neither" -> new Roles(false, false);
+            case "both" -> new Roles(true, true);
             default -> {
                 try {
                     int id = Integer.parseInt(text);

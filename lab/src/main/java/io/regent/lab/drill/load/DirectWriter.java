@@ -1,12 +1,18 @@
 package io.regent.lab.drill.load;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.node.KafkaClients;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -17,6 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -34,7 +41,7 @@ public final class DirectWriter implements AutoCloseable {
 
     private final KafkaClients clients;
     private final Workload workload;
-    private final Map<BrokerAddress, BrokerProbe> connections = new HashMap<>();
+    private final Map<BrokerAddress, BrokerProbe> connections = new ConcurrentHashMap<>();
 
     public DirectWriter(KafkaClients clients, Workload workload) {
         this.clients = clients;
@@ -60,32 +67,48 @@ public final class DirectWriter implements AutoCloseable {
         return connections.get(broker);
     }
 
-    /** Writes to a partition, and records the acknowledgement if there is one. */
-    public void write(BrokerAddress leader, PartitionLedger partition) {
-        int sequence = partition.nextDirectSequence();
+    /** Writes a record to each partition, and records the acknowledgements. No leader's request waits for that of another. */
+    public void write(Map<BrokerAddress, List<PartitionLedger>> byLeader) {
+        List<Thread> writers = new ArrayList<>();
+        byLeader.forEach((leader, partitions) ->
+                writers.add(Thread.ofPlatform().daemon().name("direct-writer").start(() -> write(leader, partitions))));
+        writers.forEach(Uninterruptibles::joinUninterruptibly);
+    }
+
+    private void write(BrokerAddress leader, List<PartitionLedger> partitions) {
+        Map<Integer, Integer> sequences = new HashMap<>();
+        for (PartitionLedger partition : partitions) {
+            sequences.put(partition.partition(), partition.nextDirectSequence());
+        }
         long sentNanos = System.nanoTime();
         try {
-            BrokerProbe connection = connectionTo(leader);
-            byte[] value = new DrillRecord(workload.run(), partition.partition(), sequence).encode();
-            if (connection
-                    .send(ApiKeys.PRODUCE, VERSION, request(partition.partition(), value))
-                    .errorCounts()
-                    .keySet()
-                    .stream()
-                    .allMatch(error -> error == Errors.NONE)) {
-                partition.acknowledged(sequence, sentNanos, System.nanoTime());
-            }
+            ProduceResponse response =
+                    (ProduceResponse) connectionTo(leader).send(ApiKeys.PRODUCE, VERSION, request(sequences));
+            long nowNanos = System.nanoTime();
+            Set<Integer> written = response.data().responses().stream()
+                    .flatMap(topic -> topic.partitionResponses().stream())
+                    .filter(result -> result.errorCode() == Errors.NONE.code())
+                    .map(result -> result.index())
+                    .collect(Collectors.toSet());
+            partitions.stream()
+                    .filter(partition -> written.contains(partition.partition()))
+                    .forEach(partition ->
+                            partition.acknowledged(sequences.get(partition.partition()), sentNanos, nowNanos));
         } catch (IOException e) {
             forget(leader);
         }
     }
 
-    private ProduceRequest request(int partition, byte[] value) {
+    /** @param sequences the sequence number of the record for each partition */
+    private ProduceRequest request(Map<Integer, Integer> sequences) {
         TopicProduceData topic = new TopicProduceData().setName(workload.topic());
-        topic.partitionData()
-                .add(new PartitionProduceData()
-                        .setIndex(partition)
-                        .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value))));
+        sequences.forEach((partition, sequence) -> {
+            byte[] value = new DrillRecord(workload.run(), partition, sequence).encode();
+            topic.partitionData()
+                    .add(new PartitionProduceData()
+                            .setIndex(partition)
+                            .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value))));
+        });
         TopicProduceDataCollection topics = new TopicProduceDataCollection();
         topics.add(topic);
         ProduceRequestData data = new ProduceRequestData()

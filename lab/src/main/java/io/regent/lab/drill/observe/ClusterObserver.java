@@ -57,7 +57,13 @@ public final class ClusterObserver implements AutoCloseable {
 
     /** The current metadata of any broker but this one; empty when none responds. */
     public Optional<BrokerView> observeWithout(BrokerAddress victim) {
-        return firstResponse(endpoint -> !endpoint.address().equals(victim.address()) && endpoint.id() != victim.id());
+        return observeWithout(List.of(victim));
+    }
+
+    /** The current metadata of any broker but these; empty when none responds. */
+    public Optional<BrokerView> observeWithout(List<BrokerAddress> victims) {
+        return firstResponse(endpoint -> victims.stream()
+                .noneMatch(victim -> endpoint.address().equals(victim.address()) || endpoint.id() == victim.id()));
     }
 
     /** The message for the user after {@link #observe} has returned nothing. */

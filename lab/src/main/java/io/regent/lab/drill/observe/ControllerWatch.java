@@ -4,12 +4,15 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.controller.zk.client.ZkSecurity;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
@@ -18,8 +21,8 @@ import org.apache.zookeeper.data.Stat;
 /**
  * Watches {@code /controller} in ZooKeeper, and reports when it is deleted and which broker creates it.
  *
- * <p>The listener is called on ZooKeeper's event thread ({@code gone}) and on a thread of this class ({@code elected}). Writes
- * nothing.
+ * <p>The listener is called on ZooKeeper's event thread ({@code gone}) and on a thread of this class ({@code elected}). Changes
+ * no znode.
  */
 public final class ControllerWatch implements AutoCloseable {
     private static final String PATH = "/controller";
@@ -54,6 +57,30 @@ public final class ControllerWatch implements AutoCloseable {
     private void connect() {
         view = ZooKeeperView.connect(connectString, CONNECT_TIMEOUT_MS, security);
         arm(EventType.None);
+    }
+
+    /**
+     * Continues the watch in a new session with these servers, and reports the controller that it finds there. This saves the
+     * time that the old session would spend on a lost server, or between its attempts to connect.
+     *
+     * @param servers on this machine, since the time of an election is taken from their clock
+     */
+    public void moveTo(String servers) {
+        ZooKeeperView old = view;
+        view = ZooKeeperView.connect(servers, CONNECT_TIMEOUT_MS, security);
+        // Closing a session waits for its server.
+        Thread.ofPlatform().daemon().name("session-closer").start(old::close);
+        Stat stat = ZooKeeperView.call("read " + PATH, () -> view.client().exists(PATH, watcher));
+        if (stat != null) {
+            readController(
+                    System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - stat.getCtime()));
+        }
+    }
+
+    /** Returns when the ensemble has logged and committed a transaction, which changes no znode. */
+    public void commitEmptyTransaction() {
+        var unused =
+                ZooKeeperView.call("commit a transaction", () -> view.client().multi(List.of(Op.check("/", -1))));
     }
 
     /** Replaces the listener; null for none. */

@@ -73,6 +73,11 @@ public final class FailoverReport {
                 time("All leaders moved after, ms", round -> round.first(Stage.LEADERS_MOVED)),
                 time("All partitions writable after, ms", round -> round.first(Stage.RECOVERED)),
                 time("From restart until back in every ISR, ms", FailoverReport::catchUpNanos)));
+        if (results.stream()
+                .flatMap(result -> result.drill().rounds().stream())
+                .anyMatch(round -> round.first(Stage.ZOOKEEPER_WRITABLE).isPresent())) {
+            rows.add(1, time("ZooKeeper writable after, ms", round -> round.first(Stage.ZOOKEEPER_WRITABLE)));
+        }
         rows.addAll(Row.ofPart(result -> Optional.of(result.drill()), DrillReport.RECORDS));
         DrillResult first = results.getFirst().drill();
         if (first.transfers().isPresent()) {

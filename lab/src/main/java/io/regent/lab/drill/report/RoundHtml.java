@@ -4,6 +4,8 @@ import static io.regent.lab.report.Html.tag;
 
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Faults;
+import io.regent.lab.drill.fault.LostSite;
+import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
 import io.regent.lab.report.Colour;
@@ -35,6 +37,9 @@ public final class RoundHtml {
             Stage.KILLED,
             Stage.FAULT,
             Stage.NOTICED,
+            Stage.ZOOKEEPER_ELECTING,
+            Stage.ZOOKEEPER_ELECTED,
+            Stage.ZOOKEEPER_WRITABLE,
             Stage.CONTROLLER_GONE,
             Stage.ELECTED,
             Stage.LEADERS_MOVED,
@@ -53,12 +58,17 @@ public final class RoundHtml {
 
     /** The stages, and a lane for each broker and each partition, until all partitions accept writes again. */
     static List<Html> failover(RoundResult round) {
+        // The nodes of a site fail together, so one mark stands for all of them.
+        boolean isSite = Faults.named(round.fault()) instanceof LostSite;
+        TimelineEvent fault = round.moments().getFirst();
         List<TimelineEvent> stages = round.moments().stream()
+                .filter(moment -> !isSite || moment.stage() != fault.stage() || moment.equals(fault))
                 .filter(moment -> FAILOVER.contains(moment.stage()))
                 .toList();
         LaneChart chart = chart(round, stages);
         chart.group("Stages", "after");
         stages.forEach(moment -> chart.mark(name(moment.stage()), Numbers.toMs(moment.afterNanos())));
+        addEnsemble(chart, round);
         chart.group("Brokers", "");
         addBrokers(chart, round);
         chart.group("Partitions", "longest wait");
@@ -79,16 +89,32 @@ public final class RoundHtml {
         return stage == Stage.CONTROLLER_GONE ? "znode gone" : stage.label();
     }
 
+    private static boolean isSilent(RoundResult round) {
+        Fault fault = Faults.named(round.fault());
+        return fault instanceof LostSite ? round.first(Stage.KILLED).isEmpty() : fault.effect() == Fault.Effect.SILENCE;
+    }
+
+    /** The ensemble accepts no writes from the loss of its leader until the drill's write has succeeded. */
+    private static void addEnsemble(LaneChart chart, RoundResult round) {
+        round.first(Stage.ZOOKEEPER_WRITABLE).ifPresent(nanos -> {
+            chart.group("ZooKeeper", "first write");
+            chart.lane(
+                    "ensemble", writes(List.of(new Gap(0, nanos))), Numbers.ms(TimeUnit.NANOSECONDS.toMillis(nanos)));
+        });
+    }
+
     private static String note(RoundResult round) {
         int hidden = round.gaps().size() - MAX_PARTITION_LANES;
-        boolean silent = Faults.named(round.fault()).effect() == Fault.Effect.SILENCE;
+        boolean silent = isSilent(round);
         return "A wait is the time between two acknowledged writes."
                 + (silent
                         ? " A client with a request in flight to the unresponsive broker waits for its request.timeout.ms."
                         : "")
                 + (round.interrupted().isEmpty()
                         ? ""
-                        : " * Led by broker " + round.victim().id() + " before the fault.")
+                        : " * Led by "
+                                + (Faults.named(round.fault()).needs().contains(Need.RACKS) ? "the rack of " : "")
+                                + "broker " + round.victim().id() + " before the fault.")
                 + (hidden > 0
                         ? " Not drawn: " + Numbers.count(hidden, "partition") + " with shorter or equal waits."
                         : "");

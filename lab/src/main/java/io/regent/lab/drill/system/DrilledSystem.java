@@ -71,8 +71,10 @@ public sealed interface DrilledSystem {
             if (shape.logDirs() > 1) {
                 throw new CommandFailure("a drill in KRaft mode supports only one log directory per broker");
             }
-            progress.accept(
-                    "Starting " + shape.brokers() + " brokers of " + launcher.name() + ", each also a controller");
+            progress.accept("Starting " + shape.brokers() + " brokers of " + launcher.name()
+                    + (shape.voters() == shape.brokers()
+                            ? ", each also a controller"
+                            : ", " + shape.voters() + " of them also controllers"));
             return OwnCluster.startQuorum(launcher, shape);
         }
     }

@@ -38,6 +38,14 @@ final class Link implements AutoCloseable {
 
     private static final long SERVER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** Reads the first message of a client, and returns what the server receives in its place. */
+    interface Greeting {
+        Greeting UNCHANGED = client -> new byte[0];
+
+        byte[] replace(InputStream client) throws IOException;
+    }
+
+    private final Greeting greeting;
     private final InetSocketAddress address;
     private final InetSocketAddress server;
     private final Gate gate = new Gate();
@@ -51,6 +59,11 @@ final class Link implements AutoCloseable {
      * @param serverPort where the server listens
      */
     Link(int port, int serverPort) {
+        this(port, serverPort, Greeting.UNCHANGED);
+    }
+
+    Link(int port, int serverPort, Greeting greeting) {
+        this.greeting = greeting;
         this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort);
         start(this::run);
@@ -60,9 +73,16 @@ final class Link implements AutoCloseable {
         return address.getPort();
     }
 
+    /** Stops forwarding at once. This is the quick first half of {@link #cut}, by which many links fall silent together. */
+    synchronized void silence() {
+        if (!gate.isShut()) {
+            held.drainPermits();
+            gate.shut();
+        }
+    }
+
     synchronized void cut() {
-        held.drainPermits();
-        gate.shut();
+        silence();
         try {
             // This proxy accepts one more connection. If it did so later, it would free a slot in the queue.
             addFiller();
@@ -141,16 +161,19 @@ final class Link implements AutoCloseable {
             }
             client.setTcpNoDelay(true);
             target.setTcpNoDelay(true);
-            start(() -> copy(client, target));
-            start(() -> copy(target, client));
+            start(() -> copy(client, target, greeting));
+            start(() -> copy(target, client, Greeting.UNCHANGED));
         }
     }
 
-    private void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to, Greeting first) {
         byte[] buffer = new byte[16 * 1024];
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
+            byte[] replaced = first.replace(in);
+            gate.pass();
+            out.write(replaced);
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
                 gate.pass();
                 out.write(buffer, 0, length);

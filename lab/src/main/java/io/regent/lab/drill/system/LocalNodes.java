@@ -5,16 +5,14 @@ import io.regent.cli.cluster.NodeName;
 import io.regent.cli.cluster.Readiness;
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.EnsembleTimes;
 import io.regent.cli.node.Signal;
-import io.regent.cli.node.ZooKeeperProbe;
-import io.regent.lab.node.NodeBeans;
 import io.regent.lab.node.StoredLogs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import javax.management.ObjectName;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -23,17 +21,18 @@ import org.apache.kafka.common.TopicPartition;
  * <p>As {@link OwnNodes} says.
  */
 final class LocalNodes implements OwnNodes {
-    private static final ObjectName ZOOKEEPER_BEANS = NodeBeans.name("org.apache.ZooKeeperService:*");
-    private static final int PROBE_TIMEOUT_MS = 2_000;
+
     private static final long START_TIMEOUT_MS = 60_000;
     private static final long END_TIMEOUT_MS = 60_000;
 
     private final LocalCluster cluster;
     private final Optional<Network> network;
     private final CleanUp cleanUp;
+    private final LocalEnsemble ensemble;
 
     /** @param network the cluster's connections, if they can be cut */
-    LocalNodes(LocalCluster cluster, Optional<Network> network, CleanUp cleanUp) {
+    LocalNodes(LocalCluster cluster, Optional<Network> network, CleanUp cleanUp, EnsembleTimes times) {
+        this.ensemble = new LocalEnsemble(cluster, times);
         this.cluster = cluster;
         this.network = network;
         this.cleanUp = cleanUp;
@@ -67,8 +66,17 @@ final class LocalNodes implements OwnNodes {
 
     @Override
     public String cutOff(BrokerAddress broker, boolean fromZooKeeperOnly) {
-        connections().cut(broker.id(), fromZooKeeperOnly);
+        if (fromZooKeeperOnly) {
+            connections().cutFromZooKeeper(broker.id());
+        } else {
+            cutOff(Site.broker(broker.id()));
+        }
         return "broker " + broker.id() + " is cut off from " + (fromZooKeeperOnly ? "ZooKeeper" : "all other nodes");
+    }
+
+    @Override
+    public void cutOff(Site site) {
+        connections().cut(site);
     }
 
     @Override
@@ -122,40 +130,35 @@ final class LocalNodes implements OwnNodes {
 
     @Override
     public Runnable expiryOf(long session) {
-        String connection = "=0x" + Long.toHexString(session);
-        for (NodeName server : cluster.state().zooKeepers()) {
-            NodeBeans beans = NodeBeans.of(cluster.pidOf(server));
-            Optional<ObjectName> found = beans.matching(ZOOKEEPER_BEANS).stream()
-                    .filter(bean -> bean.getCanonicalName().contains(connection))
-                    .findFirst();
-            if (found.isPresent()) {
-                return () -> {
-                    beans.call(found.get(), "terminateSession");
-                    beans.close();
-                };
-            }
-            beans.close();
-        }
-        throw new CommandFailure("no ZooKeeper server has the session 0x" + Long.toHexString(session));
+        return ensemble.expiryOf(session);
     }
 
     @Override
-    public String killZooKeeper(Servers which) {
-        List<NodeName> victims = cluster.state().zooKeepers().stream()
-                .filter(server -> which == Servers.ALL || leads(server) == (which == Servers.LEADER))
-                .limit(which == Servers.ALL ? Long.MAX_VALUE : 1)
-                .toList();
-        victims.forEach(server -> cluster.signal(server, Signal.KILL));
-        return victims.stream().map(NodeName::displayName).collect(Collectors.joining(", "))
-                + (which == Servers.LEADER ? ", the leader" : "") + " (kill -9)";
+    public Ensemble ensemble() {
+        return ensemble;
     }
 
-    private boolean leads(NodeName server) {
-        return ZooKeeperProbe.leads(
-                cluster.hostOf(server),
-                cluster.portOf(server),
-                PROBE_TIMEOUT_MS,
-                cluster.clientSettings().zooKeeper());
+    @Override
+    public List<Integer> zooKeepers(Servers which) {
+        int leader = cluster.zooKeeperLeader()
+                .orElseThrow(() -> new CommandFailure("ZooKeeper has no leader before the fault"))
+                .zooKeeperNumber();
+        return switch (which) {
+            case ALL -> ensemble.servers();
+            case LEADER -> List.of(leader);
+            case FOLLOWER -> List.of(leader == 1 ? 2 : 1);
+        };
+    }
+
+    @Override
+    public String killZooKeeper(List<Integer> servers) {
+        List<NodeName> victims = servers.stream().map(NodeName::zooKeeper).toList();
+        victims.forEach(server -> cluster.signal(server, Signal.KILL));
+        return names(victims) + " (kill -9)";
+    }
+
+    private String names(List<NodeName> servers) {
+        return servers.stream().map(cluster.state()::displayNameOf).collect(Collectors.joining(", "));
     }
 
     @Override
@@ -165,6 +168,6 @@ final class LocalNodes implements OwnNodes {
                 .toList();
         killed.forEach(server -> cleanUp.before(() -> cluster.start(server)));
         new Readiness(cluster, START_TIMEOUT_MS).awaitZooKeeper();
-        return killed.stream().map(NodeName::displayName).collect(Collectors.joining(", "));
+        return names(killed);
     }
 }

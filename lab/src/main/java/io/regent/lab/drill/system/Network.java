@@ -4,25 +4,27 @@ import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.cluster.ClusterState;
 import io.regent.cli.cluster.LocalCluster;
+import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.NodeLauncher;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The connections of a drill's own cluster, from which a broker can be cut off. One thread. */
+/** The connections of a drill's own cluster, from which nodes can be cut off. One thread. */
 interface Network extends AutoCloseable {
     /**
      * Network namespaces where the user may make them, and proxies elsewhere or with {@code -Dregent.no.namespaces=true}.
      *
      * @param controllerPorts in KRaft mode the port of each controller, by the node's id; empty with ZooKeeper
      */
-    static Network open(ClusterState state, SortedMap<Integer, Integer> controllerPorts, boolean secure) {
+    static Network open(ClusterState state, SortedMap<Integer, Integer> controllerPorts, ClusterShape shape) {
+        List<NodeName> hosted = shape.layout() == ClusterShape.Layout.APART ? List.of() : state.zooKeepers();
         Optional<Network> namespaces = Boolean.getBoolean("regent.no.namespaces")
                 ? Optional.empty()
-                : NamespaceNetwork.open(state.brokerPorts().keySet());
-        return namespaces.orElseGet(
-                () -> new ProxyNetwork(state, controllerPorts, secure ? LocalSecurity.PROTOCOL : "PLAINTEXT"));
+                : NamespaceNetwork.open(state.brokerPorts().keySet(), hosted);
+        return namespaces.orElseGet(() -> new ProxyNetwork(
+                state, controllerPorts, hosted, shape.secure() ? LocalSecurity.PROTOCOL : "PLAINTEXT"));
     }
 
     /** A description for display. */
@@ -43,8 +45,16 @@ interface Network extends AutoCloseable {
         return List.of();
     }
 
-    /** Drops all traffic to and from a broker, or only its traffic with ZooKeeper. */
-    void cut(int broker, boolean fromZooKeeperOnly);
+    /** The settings that a server of an ensemble needs in this network. */
+    default Map<String, String> settingsOfServer(NodeName server) {
+        return Map.of();
+    }
+
+    /** Drops all traffic between the nodes of a site and everything else. */
+    void cut(Site site);
+
+    /** Drops the traffic between a broker and all ZooKeeper servers. */
+    void cutFromZooKeeper(int broker);
 
     /** Ends all cuts. */
     void restore();

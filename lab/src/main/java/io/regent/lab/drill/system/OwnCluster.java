@@ -52,15 +52,15 @@ public final class OwnCluster implements ClusterUnderTest {
             LocalCluster cluster,
             String description,
             TemporaryDirectory directory,
-            boolean keep,
+            ClusterShape shape,
             Optional<Network> network) {
         this.cluster = cluster;
         this.description = description;
         this.directory = directory;
-        this.keep = keep;
+        this.keep = shape.keep();
         this.network = network;
         this.cleanUp = new CleanUp("drill-cleanup", this::clear);
-        this.nodes = new LocalNodes(cluster, network, cleanUp);
+        this.nodes = new LocalNodes(cluster, network, cleanUp, shape.times());
     }
 
     /**
@@ -78,10 +78,19 @@ public final class OwnCluster implements ClusterUnderTest {
                 own.cluster.secure();
             }
             own.cluster.writeProperties(shape.logDirs(), id -> own.settings(id, shape));
+            if (state.hasEnsemble()) {
+                state.zooKeepers().forEach(server -> own.configure(server, shape));
+            }
             state.zooKeepers().forEach(own::startNode);
             new Readiness(own.cluster, START_TIMEOUT_MS).awaitZooKeeper();
             own.cluster.registerUsers();
         });
+    }
+
+    private void configure(NodeName server, ClusterShape shape) {
+        Map<String, String> settings = new HashMap<>(shape.times().properties());
+        network.ifPresent(links -> settings.putAll(links.settingsOfServer(server)));
+        cluster.files().amend(server, settings);
     }
 
     private static NodeLauncher small(NodeLauncher launcher) {
@@ -90,15 +99,15 @@ public final class OwnCluster implements ClusterUnderTest {
     }
 
     /**
-     * Starts nodes in KRaft mode (KIP-500), each broker and controller, and waits until all of them serve.
+     * Starts nodes in KRaft mode (KIP-500), and waits until all of them serve.
      *
      * @throws CommandFailure when it does not start; nothing is left behind
      */
     static OwnCluster startQuorum(KRaftLauncher launcher, ClusterShape shape) {
         int brokers = shape.brokers();
-        List<Integer> free = freePorts(2 * brokers);
+        List<Integer> free = freePorts(brokers + shape.voters());
         ClusterState state = new ClusterState(ClusterState.NO_ZOOKEEPER, byId(free.subList(0, brokers)), Map.of());
-        SortedMap<Integer, Integer> controllerPorts = byId(free.subList(brokers, 2 * brokers));
+        SortedMap<Integer, Integer> controllerPorts = byId(free.subList(brokers, brokers + shape.voters()));
         return make(launcher, state, shape, controllerPorts).started(own -> {
             own.cluster.writeQuorumProperties(controllerPorts, id -> own.settings(id, shape));
             controllerPorts.forEach(
@@ -117,9 +126,8 @@ public final class OwnCluster implements ClusterUnderTest {
             SortedMap<Integer, Integer> controllerPorts) {
         NodeLauncher bound = new BoundLauncher(launcher);
         NodeLauncher used = shape.smallDisk() ? small(bound) : bound;
-        Optional<Network> network = shape.divisible()
-                ? Optional.of(Network.open(state, controllerPorts, shape.secure()))
-                : Optional.empty();
+        Optional<Network> network =
+                shape.divisible() ? Optional.of(Network.open(state, controllerPorts, shape)) : Optional.empty();
         TemporaryDirectory directory = new TemporaryDirectory("regent-drill-");
         if (shape.keep()) {
             directory.keep();
@@ -129,14 +137,23 @@ public final class OwnCluster implements ClusterUnderTest {
                 network.map(own -> own.cluster(files, used, state))
                         .orElseGet(() -> new LocalCluster(files, used, state)),
                 state.brokerPorts().size() + " brokers of " + launcher.name() + " in " + files.directory()
+                        + (state.hasEnsemble() ? describeEnsemble(shape) : "")
                         + network.map(own -> ", connected by " + own.name()).orElse(""),
                 directory,
-                shape.keep(),
+                shape,
                 network);
+    }
+
+    private static String describeEnsemble(ClusterShape shape) {
+        return ", with " + shape.zooKeepers() + " ZooKeeper servers (tickTime="
+                + shape.times().tickMs() + ", syncLimit=" + shape.times().syncLimit() + ")";
     }
 
     private Map<String, String> settings(int broker, ClusterShape shape) {
         Map<String, String> settings = new HashMap<>(shape.overrides());
+        if (shape.layout() == ClusterShape.Layout.RACKS) {
+            settings.put("broker.rack", Site.rackOf(broker));
+        }
         network.ifPresent(links -> settings.putAll(links.settingsOf(broker)));
         cluster.files()
                 .security()

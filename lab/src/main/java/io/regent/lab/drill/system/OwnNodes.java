@@ -1,6 +1,7 @@
 package io.regent.lab.drill.system;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
@@ -26,7 +27,10 @@ public interface OwnNodes {
     /** Drops all traffic to and from a broker, or only its traffic with ZooKeeper. */
     String cutOff(BrokerAddress broker, boolean fromZooKeeperOnly);
 
-    /** Ends {@link #cutOff}. */
+    /** Drops all traffic between the nodes of a site and everything else. They still reach each other. */
+    void cutOff(Site site);
+
+    /** Ends all cuts. */
     String reconnect(BrokerAddress broker);
 
     /** Fills a log directory of a broker. Only a restart of the broker empties it again. */
@@ -44,15 +48,20 @@ public interface OwnNodes {
     /** Returns an action that expires a ZooKeeper session, as a session timeout would. */
     Runnable expiryOf(long session);
 
-    /** The ZooKeeper servers that {@link #killZooKeeper} takes. */
+    /** A choice of ZooKeeper servers. */
     enum Servers {
         LEADER,
         FOLLOWER,
         ALL
     }
 
-    /** Kills the processes of ZooKeeper servers. */
-    String killZooKeeper(Servers which);
+    /** The numbers of these servers at this moment. */
+    List<Integer> zooKeepers(Servers which);
+
+    /** Kills the processes of the ZooKeeper servers with these numbers. */
+    String killZooKeeper(List<Integer> servers);
+
+    Ensemble ensemble();
 
     /** Starts all killed ZooKeeper servers again, and waits until they serve. */
     String startZooKeeper();

@@ -1,17 +1,23 @@
 package io.regent.lab.drill.system;
 
 import io.regent.cli.cluster.ClusterState;
+import io.regent.cli.cluster.NodeName;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.FreePorts;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The connections of a local cluster, each over a {@link Link} of its own, so that one node can be cut off from the others.
@@ -24,13 +30,13 @@ import java.util.stream.Collectors;
 final class ProxyNetwork implements Network {
     private static final String HOST = "127.0.0.1:";
 
-    /** A link and the two nodes that it connects; {@code from} is 0 for clients, {@code to} is 0 for ZooKeeper. */
-    private record Route(int from, int to, Link link) {
-        boolean touches(int broker, boolean zooKeeperOnly) {
-            return zooKeeperOnly ? from == broker && to == 0 : from == broker || to == broker;
-        }
-    }
+    /** Stands for the drill's clients, since no broker has this id. */
+    private static final NodeName CLIENTS = NodeName.broker(0);
 
+    /** A link and the two nodes that it connects. */
+    private record Route(NodeName from, NodeName to, Link link) {}
+
+    private final Map<NodeName, Map<String, String>> serverSettings = new HashMap<>();
     private final List<Route> routes = new ArrayList<>();
     private final Map<Integer, Map<String, String>> settings = new LinkedHashMap<>();
     private final Iterator<Integer> ports;
@@ -41,20 +47,29 @@ final class ProxyNetwork implements Network {
      *
      * @param state the brokers' ports are those at which clients connect
      * @param controllerPorts in KRaft mode the port of each controller, by the node's id; empty with ZooKeeper
+     * @param hostedServers the ZooKeeper servers that can be cut off with their hosts
      * @param protocol the security protocol of the brokers' listeners, and the name of the one for clients
      */
-    ProxyNetwork(ClusterState state, SortedMap<Integer, Integer> controllerPorts, String protocol) {
+    ProxyNetwork(
+            ClusterState state,
+            SortedMap<Integer, Integer> controllerPorts,
+            List<NodeName> hostedServers,
+            String protocol) {
         this.protocol = protocol;
         int nodes = state.brokerPorts().size();
-        this.ports =
-                free(nodes * (3 * nodes + 1 + state.zooKeeperPorts().size())).iterator();
+        this.ports = free(nodes * (3 * nodes + 1 + state.zooKeeperPorts().size())
+                        + 2 * hostedServers.size() * hostedServers.size())
+                .iterator();
+        connect(hostedServers);
         state.brokerPorts().forEach((id, port) -> settings.put(id, listeners(id, port, state)));
         settings.forEach((id, own) -> {
             if (state.hasZooKeeper()) {
                 own.put("zookeeper.connect", zooKeepersOf(id, state.zooKeeperPorts()));
             }
-            if (!controllerPorts.isEmpty()) {
+            if (controllerPorts.containsKey(id)) {
                 own.put("listeners", own.get("listeners") + ",CONTROLLER://" + HOST + controllerPorts.get(id));
+            }
+            if (!controllerPorts.isEmpty()) {
                 own.put(
                         "listener.security.protocol.map",
                         own.get("listener.security.protocol.map") + ",CONTROLLER:PLAINTEXT");
@@ -76,7 +91,7 @@ final class ProxyNetwork implements Network {
         Map<String, String> advertised = new LinkedHashMap<>();
         int behind = ports.next();
         bound.put(protocol, HOST + behind);
-        advertised.put(protocol, HOST + open(0, broker, clientPort, behind));
+        advertised.put(protocol, HOST + open(CLIENTS.brokerId(), broker, clientPort, behind));
         for (int other : state.brokerPorts().keySet()) {
             int port = ports.next();
             bound.put(listenerFor(other), HOST + port);
@@ -104,8 +119,12 @@ final class ProxyNetwork implements Network {
     }
 
     private String zooKeepersOf(int broker, List<Integer> servers) {
-        return servers.stream()
-                .map(port -> HOST + open(broker, 0, ports.next(), port))
+        return IntStream.range(0, servers.size())
+                .mapToObj(index -> HOST
+                        + add(
+                                NodeName.broker(broker),
+                                NodeName.zooKeeper(index + 1),
+                                new Link(ports.next(), servers.get(index))))
                 .collect(Collectors.joining(","));
     }
 
@@ -118,8 +137,46 @@ final class ProxyNetwork implements Network {
     }
 
     private int open(int from, int to, int port, int serverPort) {
-        routes.add(new Route(from, to, new Link(port, serverPort)));
-        return port;
+        return add(NodeName.broker(from), NodeName.broker(to), new Link(port, serverPort));
+    }
+
+    private int add(NodeName from, NodeName to, Link link) {
+        routes.add(new Route(from, to, link));
+        return link.port();
+    }
+
+    /** Gives each server its own list of members, in which links stand for the quorum and election ports of the others. */
+    private void connect(List<NodeName> servers) {
+        // A link could not replace the greeting inside TLS.
+        servers.forEach(server -> serverSettings.put(server, new HashMap<>(Map.of("sslQuorum", "false"))));
+        for (NodeName to : servers) {
+            int quorum = ports.next();
+            int election = ports.next();
+            for (NodeName from : servers) {
+                String seen = from.equals(to)
+                        ? quorum + ":" + election
+                        : add(from, to, new Link(ports.next(), quorum)) + ":"
+                                + add(from, to, new Link(ports.next(), election, ProxyNetwork::withoutAddress));
+                serverSettings.get(from).put("server." + to.zooKeeperNumber(), HOST + seen);
+            }
+        }
+    }
+
+    /**
+     * On an election port, a server sends a version, its number and its own address. The receiver may call back at that address,
+     * which would bypass the links. This returns the protocol's older greeting, the number alone, so the receiver uses its own list.
+     */
+    private static byte[] withoutAddress(InputStream client) throws IOException {
+        DataInputStream greeting = new DataInputStream(client);
+        greeting.skipNBytes(Long.BYTES);
+        byte[] number = greeting.readNBytes(Long.BYTES);
+        greeting.skipNBytes(greeting.readInt());
+        return number;
+    }
+
+    @Override
+    public Map<String, String> settingsOfServer(NodeName server) {
+        return serverSettings.getOrDefault(server, Map.of());
     }
 
     @Override
@@ -138,10 +195,21 @@ final class ProxyNetwork implements Network {
     }
 
     @Override
-    public void cut(int broker, boolean fromZooKeeperOnly) {
-        routes.stream()
-                .filter(route -> route.touches(broker, fromZooKeeperOnly))
-                .forEach(route -> route.link().cut());
+    public void cut(Site site) {
+        List<NodeName> inside = site.nodes();
+        cutRoutes(route -> inside.contains(route.from()) != inside.contains(route.to()));
+    }
+
+    @Override
+    public void cutFromZooKeeper(int broker) {
+        cutRoutes(route ->
+                route.from().equals(NodeName.broker(broker)) && !route.to().isBroker());
+    }
+
+    private void cutRoutes(Predicate<Route> chosen) {
+        List<Link> links = routes.stream().filter(chosen).map(Route::link).toList();
+        links.forEach(Link::silence);
+        links.forEach(Link::cut);
     }
 
     @Override

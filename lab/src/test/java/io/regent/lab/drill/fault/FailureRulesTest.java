@@ -2,8 +2,10 @@ package io.regent.lab.drill.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cli.node.EnsembleTimes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class FailureRulesTest {
@@ -61,5 +63,20 @@ class FailureRulesTest {
         FailureRules rules = new FailureRules(Map.of(), 3);
         assertThat(rules.afterDeath(true).waitMs()).isEqualTo(Expectation.NO_LIMIT);
         assertThat(rules.undisturbed("").waitMs()).isEqualTo(Expectation.NO_LIMIT);
+    }
+
+    @Test
+    void aLostHostWaitsForZooKeepersTimesOnlyIfItsLeaderFallsSilent() {
+        FailureRules rules = new FailureRules(regent("regent.failure.silence.timeout.ms", "2000"), 3);
+        Optional<EnsembleTimes> usual = Optional.of(EnsembleTimes.USUAL);
+
+        assertThat(rules.afterSiteLoss(false, true, usual).waitMs()).isEqualTo(2_000);
+        assertThat(rules.afterSiteLoss(true, true, Optional.empty()).waitMs()).isEqualTo(3_000);
+        assertThat(rules.afterSiteLoss(true, true, Optional.of(EnsembleTimes.RECOMMENDED))
+                        .waitMs())
+                .isEqualTo(3_500);
+        assertThat(rules.afterSiteLoss(true, true, usual).waitMs()).isEqualTo(11_500);
+        assertThat(new FailureRules(KAFKA, 3).afterSiteLoss(true, true, usual).waitMs())
+                .isEqualTo(35_500);
     }
 }

@@ -7,7 +7,9 @@ import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
+import io.regent.lab.drill.system.Ensemble;
 import io.regent.lab.drill.system.OwnNodes;
+import io.regent.lab.drill.system.Site;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,7 @@ class FaultsTest {
     private static final class RecordingScene implements Scene, ClusterUnderTest, OwnNodes {
         private final List<String> events = new ArrayList<>();
         private int round = 1;
+        private Site site = Site.host(2, 3);
 
         @Override
         public ClusterUnderTest cluster() {
@@ -206,6 +209,11 @@ class FaultsTest {
         }
 
         @Override
+        public void cutOff(Site lost) {
+            events.add("cut " + lost.brokers() + lost.servers());
+        }
+
+        @Override
         public String reconnect(BrokerAddress broker) {
             return "reconnect " + broker.id();
         }
@@ -221,8 +229,27 @@ class FaultsTest {
         }
 
         @Override
-        public String killZooKeeper(Servers which) {
-            return "kill " + which;
+        public List<Integer> zooKeepers(Servers which) {
+            return switch (which) {
+                case LEADER -> List.of(3);
+                case FOLLOWER -> List.of(1);
+                case ALL -> List.of(1, 2, 3);
+            };
+        }
+
+        @Override
+        public String killZooKeeper(List<Integer> servers) {
+            return "kill " + servers;
+        }
+
+        @Override
+        public Site site() {
+            return site;
+        }
+
+        @Override
+        public Ensemble ensemble() {
+            throw new UnsupportedOperationException();
         }
 
         @Override
@@ -243,7 +270,7 @@ class FaultsTest {
         "hang, pause 2, resume 2; await 2",
         "cut, cut 2, reconnect 2; await 2",
         "cut-zookeeper, cut 2 from ZooKeeper, reconnect 2; await 2",
-        "zookeeper, kill LEADER, start ZooKeeper; await 2",
+        "zookeeper, 'kill [3], the leader', start ZooKeeper; await 2",
         "disk, fill 2, stop 2; start 2; await 2",
     })
     void eachFaultIsUndone(String name, String done, String undone) {
@@ -281,10 +308,30 @@ class FaultsTest {
 
     @Test
     void zooKeeperLosesItsLeaderThenAFollowerThenAllServers() {
+        List<String> events = new ArrayList<>();
         for (scene.round = 1; scene.round <= 4; scene.round++) {
             new LostZooKeeper().strike(scene);
+            events.addAll(scene.events);
         }
-        assertThat(scene.events).containsExactly("kill LEADER", "kill FOLLOWER", "kill ALL", "kill LEADER");
+
+        assertThat(events)
+                .containsExactly("kill [3], the leader", "kill [1]", "kill [1, 2, 3]", "kill [3], the leader");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kill, 3, kill 2; kill [2]; start ZooKeeper; supervise 2; await 2",
+        "kill, 0, kill 2; supervise 2; await 2",
+        "cut, 3, cut [2][2]; broker 2 is cut off; ZooKeeper 2 is cut off; reconnect 2; await 2"
+    })
+    void aHostFailsAndReturnsWithItsServerIfItHasOne(LostSite.Means means, int servers, String events) {
+        LostSite fault = new LostSite(LostSite.Extent.host, means);
+        scene.site = fault.around(2, 3, servers);
+
+        fault.strike(scene);
+
+        assertThat(fault.undo(scene)).isTrue();
+        assertThat(String.join("; ", scene.events)).isEqualTo(events);
     }
 
     static List<Fault> all() {

@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +39,7 @@ class NamespaceNetworkTest {
 
     @BeforeEach
     void open(@TempDir Path directory) {
-        network = NamespaceNetwork.open(Set.of(1, 2)).orElse(null);
+        network = NamespaceNetwork.open(Set.of(1, 2), List.of()).orElse(null);
         assumeTrue(network != null, "this user may not make network namespaces");
         cluster =
                 network.cluster(new ClusterFiles(directory), new RegentLauncher(), ClusterState.planned(2181, PORT, 2));
@@ -46,7 +47,7 @@ class NamespaceNetworkTest {
 
     @Test
     void aBrokerThatIsCutOffIsSilentUntilTheCutEnds() {
-        network.cut(1, false);
+        network.cut(Site.broker(1));
         assertDropped("0.0.0.0", 1);
         assertArrives("0.0.0.0", 2);
 
@@ -56,7 +57,7 @@ class NamespaceNetworkTest {
 
     @Test
     void clientsReachABrokerThatIsCutOffFromZooKeeperOnly() {
-        network.cut(1, true);
+        network.cutFromZooKeeper(1);
 
         assertDropped(cluster.hostOf(NodeName.ZOOKEEPER), 1);
         assertArrives(cluster.hostOf(NodeName.ZOOKEEPER), 2);

@@ -39,6 +39,10 @@ final class SecuredZooKeeper implements AutoCloseable {
         server = InProcessServer.start(port, data, TICK_MS, keys);
     }
 
+    int port() {
+        return port;
+    }
+
     String connect() {
         return "127.0.0.1:" + port;
     }

@@ -44,7 +44,7 @@ public final class SharedStores {
 
     private static <K, V> SharedStore<K, V> open(String contents, ZnodeLayout<K, V> layout, ZkSettings settings) {
         try {
-            CuratorFramework curator = Curators.connect(
+            CuratorFramework curator = Curators.connectMoving(
                     settings.connect(),
                     settings.sessionTimeoutMs(),
                     settings.connectionTimeoutMs(),

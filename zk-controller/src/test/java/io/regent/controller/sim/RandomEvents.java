@@ -37,6 +37,9 @@ final class RandomEvents {
     private static final int VERDICTS_IN_A_ROW = 12;
     private static final int LONGEST_STORM_MS = 4_000;
 
+    /** Twice the time after which a real session leaves a silent server. */
+    private static final int LONGEST_SILENCE_MS = 2_000;
+
     private final SimWorld world;
     private final SimClock clock;
     private final RandomTargets targets;
@@ -106,7 +109,8 @@ final class RandomEvents {
             case 0, 1 -> kill();
             case 2 -> stop();
             case 3 -> pause(oftenTheController(), clock.chance(LONGEST_PAUSE_MS));
-            case 4, 5 -> disconnect();
+            case 4 -> disconnect();
+            case 5 -> silenceServer();
             case 6 -> partitionFromZooKeeper();
             case 7 -> expire();
             case 8 -> failServer();
@@ -408,6 +412,17 @@ final class RandomEvents {
                 server.start();
             }
         });
+    }
+
+    /** Half of the time a node fails at the same moment, as when both share a host. */
+    private void silenceServer() {
+        SimServer server = server();
+        int ms = 1 + clock.chance(LONGEST_SILENCE_MS);
+        world.trace().add("ZooKeeper " + server + " is silent for " + ms + " ms, and its sessions may move");
+        server.fallSilent(ms);
+        if (clock.oneIn(2)) {
+            crash();
+        }
     }
 
     private void failEnsemble() {

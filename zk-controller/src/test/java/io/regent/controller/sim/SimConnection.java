@@ -15,6 +15,8 @@ import org.apache.zookeeper.Watcher.Event.EventType;
  */
 final class SimConnection {
 
+    private static final int RACE_MS = 20;
+
     private final SimZooKeeper ensemble;
     private final SimServer server;
     private final SimSession client;
@@ -136,6 +138,20 @@ final class SimConnection {
             closeServerSide();
         }
         client.disconnected(this);
+    }
+
+    /**
+     * The server is silent for this long. The session may move meanwhile; what it has sent still reaches the leader afterwards,
+     * before or after the session's next connection does.
+     */
+    void fallSilent(int ms) {
+        List.of(toServer, toLeader, toClient).forEach(pipe -> pipe.hold(ms));
+        SimClock clock = ensemble.clock();
+        if (!clock.oneIn(4)) {
+            // A move just before the server resumes lets the old requests race with the new connection.
+            int moveMs = clock.oneIn(2) ? clock.chance(ms) : Math.max(0, ms - clock.chance(RACE_MS));
+            clock.after(moveMs, () -> breakOff(true));
+        }
     }
 
     private void closeServerSide() {

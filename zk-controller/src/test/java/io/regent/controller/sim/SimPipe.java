@@ -19,6 +19,11 @@ final class SimPipe {
         clock.after(lastArrivalMs - clock.nowMs(), arrival);
     }
 
+    /** Delays all further messages until this time has passed. */
+    void hold(long ms) {
+        lastArrivalMs = Math.max(lastArrivalMs, clock.nowMs() + ms);
+    }
+
     /** Runs the task when all that was sent so far has arrived. */
     void afterAll(Runnable task) {
         send(0, task);

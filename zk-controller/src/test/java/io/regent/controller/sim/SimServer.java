@@ -89,6 +89,12 @@ final class SimServer {
         }
     }
 
+    /** Applies nothing and serves none of its sessions for this long, but closes no connection. */
+    void fallSilent(int ms) {
+        fromLeader.hold(ms);
+        connections.forEach(connection -> connection.fallSilent(ms));
+    }
+
     void stop() {
         up = false;
         List.copyOf(connections).forEach(connection -> connection.breakOff(false));

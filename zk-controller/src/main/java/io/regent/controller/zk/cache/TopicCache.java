@@ -136,6 +136,8 @@ public final class TopicCache {
 
     /** The session is connected again. The watches have missed the changes meanwhile. */
     public void reconnected() {
+        // A read that failed with the last connection must not delay those of this one.
+        pausing = false;
         watchAndMarkAll();
         if (phase == Phase.ACTIVE) {
             readUnreadableStates();

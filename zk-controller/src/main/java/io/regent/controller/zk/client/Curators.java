@@ -2,6 +2,7 @@ package io.regent.controller.zk.client;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -27,14 +28,32 @@ public final class Curators {
     public static CuratorFramework connect(
             String connectString, int sessionTimeoutMs, int timeoutMs, ZkSecurity security)
             throws IOException, TimeoutException, InterruptedException {
-        ZKClientConfig config = new ClientConfig(security);
+        return connect(connectString, sessionTimeoutMs, timeoutMs, security, false);
+    }
+
+    private static CuratorFramework connect(
+            String connectString, int sessionTimeoutMs, int timeoutMs, ZkSecurity security, boolean moves)
+            throws IOException, TimeoutException, InterruptedException {
+        ClientConfig config = new ClientConfig(security);
         // Without this timeout a read waits forever if ZooKeeper disappears after the connection was made.
         config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Integer.toString(timeoutMs));
         // Unlike a node's session, Curator leaves it to ZooKeeper's client to restore watches after a reconnect.
         config.setProperty(ZKClientConfig.DISABLE_AUTO_WATCH_RESET, "false");
         CuratorFramework client = CuratorFrameworkFactory.builder()
                 .connectString(connectString)
-                .zkClientConfig(config)
+                .zookeeperFactory((connect, sessionMs, watcher, readOnly) -> {
+                    Servers servers = new Servers(connect, sessionMs, Optional.empty());
+                    MovingClient zooKeeper = new MovingClient(
+                            connect,
+                            sessionMs,
+                            watcher,
+                            MovingClient.NEW_SESSION,
+                            MovingClient.NO_PASSWORD,
+                            servers,
+                            config);
+                    zooKeeper.monitorServers(security, moves);
+                    return zooKeeper;
+                })
                 .aclProvider(new PathAcls(security))
                 .sessionTimeoutMs(sessionTimeoutMs)
                 // Curator would wait this long for a connection before each call, on top of the request timeout.
@@ -64,6 +83,16 @@ public final class Curators {
             client.close();
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /**
+     * As {@link #connect}, but the session leaves a silent server within a second. Calls in flight fail then, so this is for callers
+     * that repeat them.
+     */
+    public static CuratorFramework connectMoving(
+            String connectString, int sessionTimeoutMs, int timeoutMs, ZkSecurity security)
+            throws IOException, TimeoutException, InterruptedException {
+        return connect(connectString, sessionTimeoutMs, timeoutMs, security, true);
     }
 
     private record PathAcls(ZkSecurity security) implements ACLProvider {

@@ -5,6 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -14,7 +17,15 @@ public final class ServerStatus {
 
     private static final int MAX_REPLY_BYTES = 4_096;
 
+    private static final Pattern ZXID = Pattern.compile("^Zxid: 0x([0-9a-f]{1,16})$", Pattern.MULTILINE);
+
     private ServerStatus() {}
+
+    /** The last transaction that the server has applied; empty if it is not serving, or does not allow {@code srvr}. */
+    static OptionalLong zxid(String response) {
+        Matcher line = ZXID.matcher(response);
+        return line.find() ? OptionalLong.of(Long.parseUnsignedLong(line.group(1), 16)) : OptionalLong.empty();
+    }
 
     /**
      * The server's response to {@code srvr}, the only word that is allowed by default. Blocks.

@@ -7,18 +7,12 @@ import org.apache.jute.OutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.OpCode;
-import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
 
 /** ZooKeeper's client, extended to leave its session to another client. Thread-safe. */
-final class SessionClient extends ZooKeeper {
-
-    /** The id of a session that ZooKeeper has not opened yet. */
-    static final long NEW_SESSION = 0;
-
-    static final byte[] NO_PASSWORD = new byte[16];
+final class SessionClient extends MovingClient {
 
     private volatile boolean ending;
 
@@ -36,7 +30,6 @@ final class SessionClient extends ZooKeeper {
                 watcher,
                 sessionId,
                 password,
-                false,
                 servers,
                 new ClientConfig(settings.security()));
         // The client names its send and event threads after the thread that creates it. They end with the session.
@@ -44,10 +37,7 @@ final class SessionClient extends ZooKeeper {
                 .watchStarted(
                         Thread.currentThread().getName() + "-",
                         () -> !ending && getState().isAlive());
-    }
-
-    Servers servers() {
-        return (Servers) hostProvider;
+        monitorServers(settings.security(), true);
     }
 
     /**

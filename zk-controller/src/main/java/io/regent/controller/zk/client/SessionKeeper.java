@@ -99,8 +99,8 @@ final class SessionKeeper {
         private boolean loginFailed;
 
         Client(long sessionId, byte[] password) throws IOException {
-            zooKeeper =
-                    new SessionClient(settings, this, sessionId, password, new Servers(settings.connect(), avoided));
+            Servers servers = new Servers(settings.connect(), settings.sessionTimeoutMs(), avoided);
+            zooKeeper = new SessionClient(settings, this, sessionId, password, servers);
         }
 
         /** Ignores the events of a client that has been replaced. */

@@ -3,6 +3,7 @@ package io.regent.controller.zk.registry;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
 import io.regent.controller.zk.client.Calls;
+import io.regent.controller.zk.client.Retry;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
@@ -31,8 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class SilenceReporter {
 
     private static final Logger LOG = LoggerFactory.getLogger(SilenceReporter.class);
-
-    private static final long RETRY_MS = 1_000;
 
     private static final byte[] NO_DATA = new byte[0];
 
@@ -146,7 +145,7 @@ public final class SilenceReporter {
             failureLogged = true;
             LOG.warn("Cannot report silent nodes in {}: {}", SilenceZnodes.PARENT, failure.getMessage());
         }
-        session.thread().schedule(RETRY_MS, () -> {
+        Retry.schedule(session, () -> {
             working = false;
             adjust();
         });

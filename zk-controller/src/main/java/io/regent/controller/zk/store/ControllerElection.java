@@ -3,6 +3,7 @@ package io.regent.controller.zk.store;
 import io.regent.controller.Term;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.client.Calls;
+import io.regent.controller.zk.client.Retry;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
@@ -291,7 +292,7 @@ final class ControllerElection {
             running = false;
             outcome.failed("the election failed: " + failure.getMessage());
         } else if (session.isConnected()) {
-            session.thread().schedule(ZkSession.RETRY_MS, resume);
+            Retry.schedule(session, resume);
         } else {
             onReconnect = resume;
         }

@@ -2,6 +2,7 @@ package io.regent.controller.zk.store;
 
 import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.Calls;
+import io.regent.controller.zk.client.Retry;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
@@ -159,7 +160,7 @@ final class ControllerListing {
                 "Cannot correct the controller's listing under {}; retrying: {}",
                 BrokerZnode.PARENT,
                 failure.getMessage());
-        session.thread().schedule(ZkSession.RETRY_MS, this::check);
+        Retry.schedule(session, this::check);
         finished();
     }
 }

@@ -96,13 +96,7 @@ final class ControllerWatches {
         this.listener = listener;
         this.onSilenceReports = onSilenceReports;
         this.onImageChange = onImageChange;
-        controller = added(new WatchedZnode<>(
-                ControllerZnode.PATH,
-                AddWatchMode.PERSISTENT,
-                session,
-                Optional.empty(),
-                handle -> handle.read(ControllerZnode.PATH),
-                this::controllerRead));
+        // The epoch is read first, so that after a reconnect a new controller is never paired with an old epoch.
         epoch = added(new WatchedZnode<>(
                 ControllerEpochZnode.PATH,
                 AddWatchMode.PERSISTENT,
@@ -110,6 +104,13 @@ final class ControllerWatches {
                 Optional.empty(),
                 handle -> handle.read(ControllerEpochZnode.PATH),
                 this::epochRead));
+        controller = added(new WatchedZnode<>(
+                ControllerZnode.PATH,
+                AddWatchMode.PERSISTENT,
+                session,
+                Optional.empty(),
+                handle -> handle.read(ControllerZnode.PATH),
+                this::controllerRead));
         ZnodeReader reader = new ZnodeReader(badZnodes);
         AdminZnodeReaders adminReaders = new AdminZnodeReaders(reader, brokerId);
         brokers = addImagePart(

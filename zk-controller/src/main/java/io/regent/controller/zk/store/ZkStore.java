@@ -12,6 +12,7 @@ import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.cache.TopicCache;
 import io.regent.controller.zk.cache.TopicCacheListener;
 import io.regent.controller.zk.client.Calls;
+import io.regent.controller.zk.client.Retry;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
@@ -189,7 +190,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                                             "Cannot read the moves of plan {}; retrying: {}",
                                             head.id(),
                                             failure.getMessage());
-                                    session.thread().schedule(ZkSession.RETRY_MS, () -> readMoves(term, head));
+                                    Retry.schedule(session, () -> readMoves(term, head));
                                 })));
     }
 
@@ -249,8 +250,21 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     public void removeDeadController(int controllerId) {
         session.thread()
                 .execute(() -> watches.termOf(controllerId)
-                        .ifPresent(seen ->
-                                remove(guarded(seen.epoch().version(), List.of(Op.delete(ControllerZnode.PATH, -1))))));
+                        .ifPresent(seen -> removeController(seen.epoch().version())));
+    }
+
+    /** Repeats the removal if its outcome is unknown, since the dead controller's host may have taken a ZooKeeper server with it. */
+    private void removeController(int epochVersion) {
+        List<Op> removal = guarded(epochVersion, List.of(Op.delete(ControllerZnode.PATH, -1)));
+        session.handle()
+                .filter(handle -> !closed)
+                .ifPresent(handle -> Calls.then(handle.multi(removal), removed -> {}, failure -> {
+                    if (failure.outcomeUnknown()) {
+                        Retry.schedule(session, () -> removeController(epochVersion));
+                    } else {
+                        logNotRemoved(ControllerZnode.PATH, failure);
+                    }
+                }));
     }
 
     @Override
@@ -297,10 +311,14 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 .ifPresent(handle -> Calls.then(
                         handle.multi(guarded),
                         removed -> LOG.debug("Removed {}", path),
-                        failure -> LOG.info(
-                                "Cannot remove {}; it stays until it is replaced or its session expires: {}",
-                                path,
-                                failure.getMessage())));
+                        failure -> logNotRemoved(path, failure)));
+    }
+
+    private static void logNotRemoved(String path, ZkFailure failure) {
+        LOG.info(
+                "Cannot remove {}; it stays until it is replaced or its session expires: {}",
+                path,
+                failure.getMessage());
     }
 
     @Override
@@ -493,7 +511,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             return;
         }
         if (failure.outcomeUnknown()) {
-            session.thread().schedule(ZkSession.RETRY_MS, () -> {
+            Retry.schedule(session, () -> {
                 if (isActive(term)) {
                     loadHistory(handle, term);
                 }

@@ -43,9 +43,8 @@ public final class LossyProxy implements AutoCloseable {
         return connectString(listening.getLocalPort());
     }
 
-    /** The address twice, since a client that lost its connection tries another address at once, but waits before the same one. */
     static String connectString(int port) {
-        return "127.0.0.1:" + port + ",127.0.0.1:" + port;
+        return "127.0.0.1:" + port;
     }
 
     /** Loses the reply to the next multi that writes. */
@@ -155,7 +154,11 @@ public final class LossyProxy implements AutoCloseable {
     }
 
     private static byte[] readFrame(DataInputStream in) throws IOException {
-        byte[] frame = new byte[in.readInt()];
+        int length = in.readInt();
+        if (length > ClientConfig.MAX_REPLY_BYTES) {
+            throw new IOException("a four-letter word is no frame");
+        }
+        byte[] frame = new byte[length];
         in.readFully(frame);
         return frame;
     }

@@ -1,0 +1,129 @@
+package io.regent.broker;
+
+import static io.regent.broker.SecuredZooKeeper.PASSWORD;
+import static io.regent.broker.SecuredZooKeeper.login;
+import static io.regent.broker.SecuredZooKeeper.serverLogins;
+import static io.regent.broker.SecuredZooKeeper.serverTls;
+import static io.regent.broker.SecuredZooKeeper.tls;
+import static io.regent.broker.SecuredZooKeeper.with;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.broker.security.TestCertificates;
+import io.regent.controller.zk.client.Curators;
+import io.regent.controller.zk.client.RetriedCall;
+import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.controller.zk.client.ZkSettings;
+import io.regent.controller.zk.client.ZooKeeperSession;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.Watcher.Event.EventType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two proxies of one ZooKeeper server stand for two servers of an ensemble. */
+@Tag("thorough")
+class MovingSessionTest {
+
+    private static final int SESSION_TIMEOUT_MS = 40_000;
+
+    /** Shorter than the times after which ZooKeeper's client would give up a connection or an attempt by itself. */
+    private static final int LIMIT_MS = 19_000;
+
+    private static final Duration LIMIT = Duration.ofMillis(LIMIT_MS);
+
+    @TempDir
+    private Path dir;
+
+    private SecuredZooKeeper zooKeeper;
+    private StallingProxy first;
+    private StallingProxy second;
+
+    /** Only the first proxy responds afterwards, so sessions begin there, whichever they try first. */
+    private ZkSettings start(boolean secure) throws Exception {
+        zooKeeper = new SecuredZooKeeper(dir);
+        zooKeeper.start(secure ? with(serverLogins(PASSWORD), serverTls(TestCertificates.broker())) : Map.of());
+        first = new StallingProxy(zooKeeper.port());
+        second = new StallingProxy(zooKeeper.port());
+        second.stallAll();
+        Map<String, String> keys = secure
+                ? with(with(login("kafka", PASSWORD), tls(TestCertificates.client())), ZkSecurity.SET_ACL, "true")
+                : Map.of();
+        return new ZkSettings(
+                first.address() + "," + second.address(), SESSION_TIMEOUT_MS, LIMIT_MS, 1, ZkSecurity.of(keys));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        first.close();
+        second.close();
+        zooKeeper.close();
+    }
+
+    private static CuratorFramework storeClient(ZkSettings settings) throws Exception {
+        return Curators.connectMoving(settings.connect(), SESSION_TIMEOUT_MS, LIMIT_MS, settings.security());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSessionsOfANodeAndAStoreLeaveASilentServerAndKeepTheirZnodes(boolean secure) throws Exception {
+        ZkSettings settings = start(secure);
+        try (ZooKeeperSession node = new ZooKeeperSession(settings, "moving");
+                CuratorFramework store = storeClient(settings)) {
+            node.connect();
+            assertThat(RetriedCall.call(node, handle -> handle.create("/node", null, CreateMode.EPHEMERAL)))
+                    .succeedsWithin(LIMIT);
+            store.create().withMode(CreateMode.EPHEMERAL).forPath("/store");
+            CompletableFuture<Void> changeSeen = new CompletableFuture<>();
+            Watcher watcher = event -> {
+                if (event.getType() == EventType.NodeDataChanged) {
+                    changeSeen.complete(null);
+                }
+            };
+            store.getData().usingWatcher(watcher).forPath("/node");
+
+            second.resume();
+            first.stallAll();
+
+            assertThat(RetriedCall.call(node, handle -> handle.set("/node", new byte[1], -1)))
+                    .succeedsWithin(LIMIT);
+            assertThat(changeSeen).succeedsWithin(LIMIT);
+            assertThat(RetriedCall.call(
+                            node,
+                            handle -> handle.read("/node")
+                                    .thenApply(read -> read.orElseThrow().owner() == handle.sessionId())))
+                    .succeedsWithin(LIMIT)
+                    .isEqualTo(true);
+            assertThat(store.setData().forPath("/store").getEphemeralOwner())
+                    .isEqualTo(store.getZookeeperClient().getZooKeeper().getSessionId());
+        }
+    }
+
+    @Test
+    void aCallThatASlowServerDelaysDoesNotFail() throws Exception {
+        try (CuratorFramework store = storeClient(start(false))) {
+            second.resume();
+            first.stallExisting();
+            int before = first.accepted();
+            CompletableFuture<Integer> code = new CompletableFuture<>();
+            store.create()
+                    .inBackground((client, event) -> code.complete(event.getResultCode()))
+                    .forPath("/slow");
+
+            await("three queries of the server's status").atMost(LIMIT).until(() -> first.accepted() >= before + 3);
+            assertThat(code).isNotDone();
+            first.resume();
+
+            assertThat(code).succeedsWithin(LIMIT).isEqualTo(0);
+        }
+    }
+}

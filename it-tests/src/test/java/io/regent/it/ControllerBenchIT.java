@@ -27,15 +27,20 @@ class ControllerBenchIT {
                 "--created=50",
                 "--standby=0",
                 "--keep-up",
+                "--power-cut",
                 "--dir=" + directory.resolve("files"),
                 "--json=" + json);
         assertThat(report)
                 .contains("Takeover by a standby", "ZooKeeper alone")
                 .doesNotContain("cannot handle a request");
-        // 200 + 50 + 3 partitions: each sent by UpdateMetadata to the four remaining brokers, and by LeaderAndIsr to
-        // its remaining replicas.
-        assertThat(report).containsPattern("Regent: all 1[67]\\d\\d states that brokers received match ZooKeeper");
-        assertThat(report).contains("Standby during another broker failure: caught up", "Takeover 1 s after");
+        // 200 + 50 + 3 partitions: each sent by UpdateMetadata to the five brokers, and by LeaderAndIsr to
+        // its three replicas.
+        assertThat(report).contains("Regent: all 2024 states that brokers received match ZooKeeper");
+        assertThat(report)
+                .contains(
+                        "Standby during another broker failure: caught up",
+                        "Takeover 1 s after",
+                        "Return after a power cut");
         assertThat(Files.readString(json)).contains("\"standbyToldMs\"").doesNotContainPattern(NOT_MEASURED);
         // The names of the steps are keys in the JSON, so they must not change.
         assertThat(Files.readString(json))

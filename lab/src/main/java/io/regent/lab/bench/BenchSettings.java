@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param directory where ZooKeeper and the nodes keep their files
  * @param keep whether to keep the files at the end
  * @param keepUp whether to measure how a standby follows changes
+ * @param powerCut whether to measure the return after a crash of all nodes
  */
 record BenchSettings(
         int partitions,
@@ -30,7 +31,8 @@ record BenchSettings(
         Optional<String> heap,
         Path directory,
         boolean keep,
-        boolean keepUp) {
+        boolean keepUp,
+        boolean powerCut) {
 
     /** Repetitions of each small event: the first one runs code that is not compiled yet. */
     static final int SMALL_EVENTS = 3;

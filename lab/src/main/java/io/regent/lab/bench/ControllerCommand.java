@@ -129,6 +129,11 @@ public final class ControllerCommand implements Runnable {
                     + " controller a second after one more death. Requires --rounds 1.")
     private boolean keepUp;
 
+    @Option(
+            names = "--power-cut",
+            description = "Also measure the return after the controller and all brokers have crashed at once.")
+    private boolean powerCut;
+
     @Option(names = "--keep", description = "Keep the files, logs included.")
     private boolean keep;
 
@@ -183,7 +188,8 @@ public final class ControllerCommand implements Runnable {
                 Optional.ofNullable(heap),
                 work.path(),
                 keep,
-                keepUp);
+                keepUp,
+                powerCut);
     }
 
     private Map<String, NodeLauncher> systems(PrintWriter out, BenchSettings settings, WorkDirectory work) {

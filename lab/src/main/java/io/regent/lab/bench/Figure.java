@@ -29,7 +29,10 @@ enum Figure {
     KEEP_UP_CPU("keepUpCpuMs", "  CPU time for both", Unit.MS),
     KEEP_UP_CONTROLLER(
             "keepUpRulerMs", "Takeover 1 s after a broker failure: all brokers know the controller", Unit.MS),
-    KEEP_UP_TAKEOVER("keepUpTakeoverMs", "  all brokers know every partition", Unit.MS);
+    KEEP_UP_TAKEOVER("keepUpTakeoverMs", "  all brokers know every partition", Unit.MS),
+    POWER_CUT_CONTROLLER("powerCutControllerMs", "Return after a power cut: all brokers know the controller", Unit.MS),
+    POWER_CUT_ALL_SENT("powerCutLeadersMs", "  all brokers know a leader of every partition", Unit.MS),
+    POWER_CUT_PEAK("powerCutPeakMb", "  peak resident memory", Unit.MB);
 
     /** What a figure's value counts. */
     enum Unit {
@@ -48,7 +51,7 @@ enum Figure {
         this.unit = unit;
     }
 
-    /** Whether it is only measured with {@code --keep-up}. */
+    /** Whether it is only measured with {@code --keep-up} or {@code --power-cut}. */
     boolean isOptional() {
         return compareTo(KEEP_UP_DEATH) >= 0;
     }

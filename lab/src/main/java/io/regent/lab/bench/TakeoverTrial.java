@@ -20,11 +20,31 @@ record TakeoverTrial(TestBed bed, Samples samples) {
 
     /** Starts a node while there is no controller. Measures from the creation of {@code /controller}. */
     void cold(NodeName node) {
+        start(node, Figure.COLD_CONTROLLER, Figure.COLD_ALL_SENT);
+    }
+
+    /** Ends the controller and all brokers at once, and restarts the brokers when all sessions have ended. ZooKeeper keeps running. */
+    void cutPower() {
+        CompletableFuture<Long> gone = bed.znodeEvents().deletion(ControllerZnode.PATH);
+        bed.nodes().killAll();
+        bed.runningBrokers().forEach(BenchBroker::close);
+        var unused = new AwaitedEvents()
+                .add("the end of the controller's session", gone)
+                .lastNanos(bed.settings().timeoutMs(), () -> {});
+        bed.brokers().forEach(BenchBroker::start);
+    }
+
+    /** Starts the controller after {@link #cutPower}. Measures from the creation of {@code /controller}. */
+    void returnAfterPowerCut() {
+        start(bed.controller(), Figure.POWER_CUT_CONTROLLER, Figure.POWER_CUT_ALL_SENT);
+    }
+
+    private void start(NodeName node, Figure untilController, Figure untilAllSent) {
         bed.setController(node);
         Announcement received = new Announcement(bed.controllerEpoch() + 1, null);
         CompletableFuture<Long> won = bed.znodeEvents().creation(ControllerZnode.PATH);
         bed.nodes().start(node);
-        received.measure(new AwaitedEvents().add("/controller", won), Figure.COLD_CONTROLLER, Figure.COLD_ALL_SENT);
+        received.measure(new AwaitedEvents().add("/controller", won), untilController, untilAllSent);
     }
 
     /** Starts a node beside the active controller, and waits for the configured standby time. */

@@ -81,7 +81,16 @@ final class Trial {
                     () -> new StandbyTrial(bed, samples, takeovers)
                             .run(bed.broker(Catalog.LEADERS - 1), bed.broker(Catalog.LEADERS)));
         }
-        samples.add(Figure.PEAK, ProcessMemory.peakKb(bed.nodes().pidOf(bed.controller())) / KB_PER_MB);
+        samples.add(Figure.PEAK, peakMb());
+        if (bed.settings().powerCut()) {
+            takeovers.cutPower();
+            timed("return after a power cut", takeovers::returnAfterPowerCut);
+            samples.add(Figure.POWER_CUT_PEAK, peakMb());
+        }
+    }
+
+    private double peakMb() {
+        return ProcessMemory.peakKb(bed.nodes().pidOf(bed.controller())) / KB_PER_MB;
     }
 
     private void round(int round) {

@@ -19,7 +19,7 @@ class BenchReportTest {
     private static final ZooKeeperBaseline.Times BASELINE =
             new ZooKeeperBaseline.Times(250_000_000, 10_500_000_000L, 340_000_000);
     private static final BenchSettings SETTINGS =
-            new BenchSettings(1_000, 50, 5, 1, 100, 0, Optional.of("1G"), Path.of("/tmp"), false, false);
+            new BenchSettings(1_000, 50, 5, 1, 100, 0, Optional.of("1G"), Path.of("/tmp"), false, false, false);
     private static final Verification.Result RIGHT = new Verification.Result(1_000, 0, "");
 
     private static List<String> cells(Trial.Result... results) {

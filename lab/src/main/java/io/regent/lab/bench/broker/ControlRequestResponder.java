@@ -6,10 +6,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.StopReplicaResponseData;
 import org.apache.kafka.common.message.StopReplicaResponseData.StopReplicaPartitionError;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
@@ -67,6 +70,9 @@ final class ControlRequestResponder {
                         handler);
             case STOP_REPLICA ->
                 reply(correlationId, api.responseHeaderVersion(version) > 0, stopReplica(in.rest(), version));
+            case LIST_OFFSETS ->
+                reply(correlationId, api.responseHeaderVersion(version) > 0, endOffsets(in.rest(), version));
+            case FETCH -> reply(correlationId, api.responseHeaderVersion(version) > 0, epochEnds(in.rest(), version));
             default -> throw new IllegalArgumentException("a simulated broker does not support " + api);
         };
     }
@@ -87,9 +93,14 @@ final class ControlRequestResponder {
 
     private static byte[] apiVersions(short version) {
         boolean known = ApiKeys.API_VERSIONS.isVersionSupported(version);
-        // Only what is served: a controller queries the settings and offsets of brokers that offer those requests.
-        Set<ApiKeys> offered =
-                EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.LEADER_AND_ISR, ApiKeys.UPDATE_METADATA, ApiKeys.STOP_REPLICA);
+        // Only what is served: a controller queries the settings of brokers that offer DescribeConfigs.
+        Set<ApiKeys> offered = EnumSet.of(
+                ApiKeys.API_VERSIONS,
+                ApiKeys.LEADER_AND_ISR,
+                ApiKeys.UPDATE_METADATA,
+                ApiKeys.STOP_REPLICA,
+                ApiKeys.LIST_OFFSETS,
+                ApiKeys.FETCH);
         ApiVersionsResponseData data = new ApiVersionsResponseData()
                 .setErrorCode((known ? Errors.NONE : Errors.UNSUPPORTED_VERSION).code())
                 .setApiKeys(ApiVersionsResponse.collectApis(offered, false));
@@ -104,6 +115,15 @@ final class ControlRequestResponder {
                         .setTopicName(partition.topic())
                         .setPartitionIndex(partition.partition())));
         return bytes(new StopReplicaResponseData().setPartitionErrors(stopped), version);
+    }
+
+    private static byte[] endOffsets(ByteBuffer body, short version) {
+        return bytes(
+                SimulatedLogs.endOffsets(new ListOffsetsRequestData(new ByteBufferAccessor(body), version)), version);
+    }
+
+    private static byte[] epochEnds(ByteBuffer body, short version) {
+        return bytes(SimulatedLogs.epochEnds(new FetchRequestData(new ByteBufferAccessor(body), version)), version);
     }
 
     private static byte[] bytes(ApiMessage message, short version) {

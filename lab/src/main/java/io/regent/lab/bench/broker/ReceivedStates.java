@@ -1,5 +1,6 @@
 package io.regent.lab.bench.broker;
 
+import io.regent.metadata.PartitionState;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumMap;
@@ -41,7 +42,7 @@ public final class ReceivedStates {
         }
     }
 
-    /** Expects the states of these partitions by this kind of request, instead of those expected before. */
+    /** Expects states with a leader for these partitions by this kind of request, instead of those expected before. */
     public synchronized ExpectedStates expect(
             StateRequest request, BitSet partitions, int minControllerEpoch, int[] minLeaderEpochs) {
         ExpectedStates expected = new ExpectedStates((BitSet) partitions.clone(), minControllerEpoch, minLeaderEpochs);
@@ -80,7 +81,7 @@ public final class ReceivedStates {
             synchronized (this) {
                 page.leaders[partition] = leader;
                 page.leaderEpochs[partition] = leaderEpoch;
-                if (page.expected != null) {
+                if (page.expected != null && leader != PartitionState.NO_LEADER) {
                     page.expected.received(partition, controllerEpoch, leaderEpoch, atNanos);
                 }
             }

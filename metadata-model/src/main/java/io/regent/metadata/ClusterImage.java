@@ -1,7 +1,6 @@
 package io.regent.metadata;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
@@ -30,6 +30,7 @@ public final class ClusterImage {
     /** A cluster without brokers and topics. */
     public static final ClusterImage EMPTY = new ClusterImage(
             HashTreePMap.empty(),
+            LiveBrokers.NONE,
             HashTreePMap.empty(),
             HashTreePMap.empty(),
             HashTreePMap.empty(),
@@ -40,6 +41,7 @@ public final class ClusterImage {
             ReplicaKnowledge.EMPTY);
 
     final PMap<Integer, BrokerRegistration> brokers;
+    final LiveBrokers live;
     final PMap<String, TopicImage> topics;
     final PMap<TopicId, String> topicNames;
     final PMap<Integer, PSet<String>> topicsByBroker;
@@ -52,14 +54,12 @@ public final class ClusterImage {
     final PMap<Integer, PSet<PartitionId>> offlineReplicas;
     final ReplicaKnowledge knowledge;
 
-    /** The sorted keys of {@code brokers}, created at first use: every replica is checked against them. */
-    private volatile int[] liveIds;
-
     /** Created at first use, as each request to a broker needs it. */
     private volatile SortedMap<Integer, BrokerRegistration> listedBrokers;
 
     ClusterImage(
             PMap<Integer, BrokerRegistration> brokers,
+            LiveBrokers live,
             PMap<String, TopicImage> topics,
             PMap<TopicId, String> topicNames,
             PMap<Integer, PSet<String>> topicsByBroker,
@@ -69,6 +69,7 @@ public final class ClusterImage {
             PMap<Integer, PSet<PartitionId>> offlineReplicas,
             ReplicaKnowledge knowledge) {
         this.brokers = brokers;
+        this.live = live;
         this.topics = topics;
         this.topicNames = topicNames;
         this.topicsByBroker = topicsByBroker;
@@ -96,7 +97,7 @@ public final class ClusterImage {
 
     /** The live brokers by id, ascending. Costs a copy of the (short) list. */
     public SortedMap<Integer, BrokerRegistration> brokers() {
-        return new TreeMap<>(brokers);
+        return new TreeMap<>(live.byId());
     }
 
     /** The live broker of this id. */
@@ -106,12 +107,7 @@ public final class ClusterImage {
 
     /** Whether this broker is registered and not suspected. */
     public boolean isLive(int brokerId) {
-        int[] ids = liveIds;
-        if (ids == null) {
-            ids = brokers.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
-            liveIds = ids;
-        }
-        return Arrays.binarySearch(ids, brokerId) >= 0;
+        return live.contains(brokerId);
     }
 
     /** Whether this broker is live, with this broker epoch. */
@@ -153,14 +149,14 @@ public final class ClusterImage {
      * broker that the other nodes cannot.
      */
     public SortedMap<Integer, BrokerRegistration> brokersInMetadata() {
-        SortedMap<Integer, BrokerRegistration> listed = listedBrokers;
+        SortedMap<Integer, BrokerRegistration> listed = suspected.isEmpty() ? live.byId() : listedBrokers;
         if (listed == null) {
             SortedMap<Integer, BrokerRegistration> found = brokers();
             suspected.values().stream()
                     .flatMap(Optional::stream)
                     .filter(broker -> leadsAny(broker.id()))
                     .forEach(broker -> found.put(broker.id(), broker));
-            listed = Collections.unmodifiableSortedMap(found);
+            listed = found.size() == brokers.size() ? live.byId() : Collections.unmodifiableSortedMap(found);
             listedBrokers = listed;
         }
         return listed;
@@ -350,31 +346,27 @@ public final class ClusterImage {
 
     /** What an election of the partition has to respect besides its ISR. */
     public LeaderClaims claims(PartitionId partition) {
-        return knowledge.claims(partition);
+        return knowledge.claims().get(partition).orElse(LeaderClaims.NONE);
     }
 
-    /** The claims of those partitions of the group that have any, by number and in an undefined order. */
-    public Map<Integer, LeaderClaims> claims(PartitionGroup group) {
-        return knowledge.claims(group);
+    /** The numbers of the group's partitions that have claims, ascending. */
+    public IntStream numbersWithClaims(PartitionGroup group) {
+        return knowledge.claims().numbers(group);
     }
 
     /** Whether any group has a znode of claims. */
     public boolean hasClaims() {
-        return !knowledge.claims().isEmpty();
+        return knowledge.claims().hasGroups();
     }
 
     /** Whether this group has a znode of claims. */
     public boolean hasClaims(PartitionGroup group) {
-        return knowledge.claims().containsKey(group);
+        return knowledge.claims().hasGroup(group);
     }
 
     /** The partitions that have claims, sorted. */
     public List<PartitionId> partitionsWithClaims() {
-        return knowledge.claims().entrySet().stream()
-                .flatMap(group -> group.getValue().keySet().stream()
-                        .map(number -> new PartitionId(group.getKey().topic(), number)))
-                .sorted()
-                .toList();
+        return knowledge.claims().partitions();
     }
 
     /** Whether claims and known brokers are written to ZooKeeper. Otherwise they end with the term. */

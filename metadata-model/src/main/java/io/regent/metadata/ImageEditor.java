@@ -51,6 +51,11 @@ public final class ImageEditor {
     private PMap<Integer, Optional<BrokerRegistration>> suspected;
     private PSet<Integer> shuttingDown;
     private PMap<Integer, PSet<PartitionId>> offlineReplicas;
+    private final PartitionMap.Editor<LeaderClaims> claims;
+    private final PartitionMap.Editor<LogComparison> comparisons;
+    private LogComparisons.Ticks ticks;
+
+    /** Its claims and comparisons are those of the base. */
     private ReplicaKnowledge knowledge;
 
     /** A topic whose partitions are being edited. */
@@ -91,6 +96,9 @@ public final class ImageEditor {
         this.shuttingDown = base.shuttingDown;
         this.offlineReplicas = base.offlineReplicas;
         this.knowledge = base.knowledge;
+        this.claims = knowledge.claims().edit();
+        this.comparisons = base.comparisons().running().edit();
+        this.ticks = base.comparisons().ticks();
     }
 
     /** The image that this editor started from. */
@@ -207,8 +215,8 @@ public final class ImageEditor {
 
     /** Clears the topic's offline replicas and comparisons, which do not hold for a new topic of this name. */
     private void forgetTopicState(String topic) {
-        if (!comparisons().running().isEmpty()) {
-            setComparisons(comparisons().withoutTopic(topic));
+        if (comparisons.mayHaveValues()) {
+            comparisons.removeTopic(topic);
         }
         for (Map.Entry<Integer, PSet<PartitionId>> each : offlineReplicas.entrySet()) {
             Set<PartitionId> left = new HashSet<>(each.getValue());
@@ -284,11 +292,10 @@ public final class ImageEditor {
     }
 
     /** Sets the claims of a partition. It counts as touched if they change. */
-    public ImageEditor setClaims(PartitionId partition, LeaderClaims claims) {
-        if (!claims.equals(claims(partition))) {
-            PartitionGroup group = PartitionGroup.of(partition);
-            PMap<Integer, LeaderClaims> others = knowledge.claims(group).minus(partition.partition());
-            putClaims(group, claims.isEmpty() ? others : others.plus(partition.partition(), claims));
+    public ImageEditor setClaims(PartitionId partition, LeaderClaims next) {
+        if (!next.equals(claims(partition))) {
+            claims.set(partition, next.isEmpty() ? Optional.empty() : Optional.of(next));
+            touchedClaims.add(PartitionGroup.of(partition));
             touch(partition);
         }
         return this;
@@ -296,34 +303,25 @@ public final class ImageEditor {
 
     /** The partition's claims, edits included. */
     public LeaderClaims claims(PartitionId partition) {
-        return knowledge.claims(partition);
+        return claims.get(partition).orElse(LeaderClaims.NONE);
     }
 
     /** Removes the claims of all partitions of a topic that is gone or replaced. */
     public ImageEditor removeClaims(String topic) {
-        knowledge.claims().keySet().stream()
-                .filter(group -> group.topic().equals(topic))
-                .forEach(group -> putClaims(group, HashTreePMap.empty()));
+        touchedClaims.addAll(claims.removeTopic(topic));
         return this;
     }
 
     /** Marks the group's znode to be written again with the content of the image, or to be deleted if there is none. */
     public ImageEditor rewriteClaims(PartitionGroup group) {
-        putClaims(group, knowledge.claims(group));
+        claims.removeIfEmpty(group);
+        touchedClaims.add(group);
         return this;
     }
 
-    private void putClaims(PartitionGroup group, PMap<Integer, LeaderClaims> claims) {
-        knowledge = knowledge.withClaims(
-                claims.isEmpty()
-                        ? knowledge.claims().minus(group)
-                        : knowledge.claims().plus(group, claims));
-        touchedClaims.add(group);
-    }
-
     /** Adds a group whose znode was read, with those of its claims that hold; perhaps none. */
-    public ImageEditor loadClaims(PartitionGroup group, Map<Integer, LeaderClaims> claims) {
-        knowledge = knowledge.withClaims(knowledge.claims().plus(group, HashTreePMap.from(claims)));
+    public ImageEditor loadClaims(PartitionGroup group, Map<Integer, LeaderClaims> loaded) {
+        claims.load(group, loaded);
         return this;
     }
 
@@ -346,14 +344,25 @@ public final class ImageEditor {
         return knowledge.knownBrokers();
     }
 
-    public ImageEditor setComparisons(LogComparisons comparisons) {
-        knowledge = knowledge.withComparisons(comparisons);
+    /** Sets the partition's running comparison, or ends it. */
+    public ImageEditor setComparison(PartitionId partition, Optional<LogComparison> comparison) {
+        comparisons.set(partition, comparison);
         return this;
     }
 
-    /** The running comparisons, edits included. */
-    public LogComparisons comparisons() {
-        return knowledge.comparisons();
+    /** The partition's running comparison, edits included. */
+    public Optional<LogComparison> comparison(PartitionId partition) {
+        return comparisons.get(partition);
+    }
+
+    public ImageEditor setTicks(LogComparisons.Ticks next) {
+        ticks = next;
+        return this;
+    }
+
+    /** The time of the comparisons, edits included. */
+    public LogComparisons.Ticks ticks() {
+        return ticks;
     }
 
     public ImageEditor setMinIsrOverrides(MinIsrOverrides overrides) {
@@ -483,6 +492,7 @@ public final class ImageEditor {
         lastEdited = null;
         return new ClusterImage(
                 brokers,
+                touchedBrokers.isEmpty() ? base.live : new LiveBrokers(brokers),
                 topics,
                 topicNames,
                 topicsByBroker,
@@ -490,7 +500,7 @@ public final class ImageEditor {
                 suspected,
                 shuttingDown,
                 offlineReplicas,
-                knowledge);
+                knowledge.withClaims(claims.build()).withComparisons(new LogComparisons(comparisons.build(), ticks)));
     }
 
     /** The difference between {@link #base} and {@link #image}. */

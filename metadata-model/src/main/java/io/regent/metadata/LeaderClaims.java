@@ -21,6 +21,17 @@ public record LeaderClaims(Replicas kafkaIsr, Replicas doubtful) {
         return new LeaderClaims(isImplied ? Replicas.NONE : kafkaIsr, doubtful.filter(state.isr()::contains));
     }
 
+    // Written out for the reason given in PartitionState.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof LeaderClaims that && kafkaIsr.equals(that.kafkaIsr) && doubtful.equals(that.doubtful);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * kafkaIsr.hashCode() + doubtful.hashCode();
+    }
+
     public boolean isEmpty() {
         return kafkaIsr.isEmpty() && doubtful.isEmpty();
     }

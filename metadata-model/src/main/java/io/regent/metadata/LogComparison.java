@@ -1,8 +1,7 @@
 package io.regent.metadata;
 
+import java.util.List;
 import java.util.Optional;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /**
  * The comparison of the logs of a partition without a leader. Not stored: a new term starts over. Immutable.
@@ -11,27 +10,28 @@ import org.pcollections.PMap;
  *
  * @param sinceTick when it began
  * @param ordered whether an operator requested an unclean election
+ * @param probes at most one for each subject
  */
-public record LogComparison(long sinceTick, boolean ordered, PMap<Subject, Probe> probes) {
+public record LogComparison(long sinceTick, boolean ordered, List<Probe> probes) {
 
     /** What a probe is about: a broker's log below a limit, as in {@link LogQuestion}. */
     public record Subject(int brokerId, long limit) {}
 
     /**
-     * The query to one registration of a broker.
+     * The query about a {@link Subject} to one registration of a broker.
      *
      * @param end empty until the broker responds
      * @param responseTick meaningless until then
      */
-    public record Probe(long brokerEpoch, long queryTick, Optional<LogEnd> end, long responseTick) {
-
-        public static Probe queried(long brokerEpoch, long tick) {
-            return new Probe(brokerEpoch, tick, Optional.empty(), tick);
+    public record Probe(
+            int brokerId, long limit, long brokerEpoch, long queryTick, Optional<LogEnd> end, long responseTick) {
+        public static Probe queried(Subject subject, long brokerEpoch, long tick) {
+            return new Probe(subject.brokerId(), subject.limit(), brokerEpoch, tick, Optional.empty(), tick);
         }
     }
 
     public static LogComparison begin(long tick) {
-        return new LogComparison(tick, false, HashTreePMap.empty());
+        return new LogComparison(tick, false, List.of());
     }
 
     public LogComparison asRequested() {
@@ -39,21 +39,37 @@ public record LogComparison(long sinceTick, boolean ordered, PMap<Subject, Probe
     }
 
     public Optional<Probe> probe(Subject subject) {
-        return Optional.ofNullable(probes.get(subject));
+        int index = indexOf(subject.brokerId(), subject.limit());
+        return index < probes.size() ? Optional.of(probes.get(index)) : Optional.empty();
     }
 
-    public LogComparison with(Subject subject, Probe probe) {
-        return new LogComparison(sinceTick, ordered, probes.plus(subject, probe));
+    /** Adds the probe, or replaces the one about the same subject. */
+    public LogComparison with(Probe probe) {
+        int index = indexOf(probe.brokerId(), probe.limit());
+        Probe[] next = probes.toArray(new Probe[Math.max(probes.size(), index + 1)]);
+        next[index] = probe;
+        return new LogComparison(sinceTick, ordered, List.of(next));
+    }
+
+    /** The position of the probe about this subject, or the number of probes if there is none. */
+    private int indexOf(int brokerId, long limit) {
+        for (int i = 0; i < probes.size(); i++) {
+            if (probes.get(i).brokerId() == brokerId && probes.get(i).limit() == limit) {
+                return i;
+            }
+        }
+        return probes.size();
     }
 
     /** The comparison with a broker's response; empty if that is to a query that a later one has replaced. */
     public Optional<LogComparison> responded(int brokerId, long brokerEpoch, long queryTick, LogEnd end, long tick) {
         // A step asks a broker at most one question about a partition, so at most one probe matches.
-        return probes.entrySet().stream()
-                .filter(each -> each.getKey().brokerId() == brokerId
-                        && each.getValue().brokerEpoch() == brokerEpoch
-                        && each.getValue().queryTick() == queryTick)
-                .findAny()
-                .map(each -> with(each.getKey(), new Probe(brokerEpoch, queryTick, Optional.of(end), tick)));
+        for (Probe probe : probes) {
+            if (probe.brokerId() == brokerId && probe.brokerEpoch() == brokerEpoch && probe.queryTick() == queryTick) {
+                return Optional.of(
+                        with(new Probe(brokerId, probe.limit(), brokerEpoch, queryTick, Optional.of(end), tick)));
+            }
+        }
+        return Optional.empty();
     }
 }

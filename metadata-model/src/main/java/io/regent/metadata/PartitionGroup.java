@@ -15,6 +15,17 @@ public record PartitionGroup(String topic, int index) implements Comparable<Part
         return new PartitionGroup(partition.topic(), partition.partition() / SIZE);
     }
 
+    // Written out for the reason given in PartitionState.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof PartitionGroup that && index == that.index && topic.equals(that.topic);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * topic.hashCode() + index;
+    }
+
     @Override
     public int compareTo(PartitionGroup other) {
         int byTopic = topic.compareTo(other.topic);

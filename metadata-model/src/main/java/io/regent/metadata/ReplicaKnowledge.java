@@ -1,20 +1,18 @@
 package io.regent.metadata;
 
-import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
-import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
  * What the controller knows about the completeness of replicas, beyond Kafka's znodes. Immutable.
  *
- * @param claims by group and partition number; a group is here exactly if it has a znode
+ * @param claims a group is here exactly if it has a znode
  * @param isStored whether claims and known brokers are written to ZooKeeper; false where {@code /regent} may not be created
  * @param unconfirmed see {@link ClusterImage#isConfirmed}
  * @param unreachable see {@link ClusterImage#unreachable}
  */
 record ReplicaKnowledge(
-        PMap<PartitionGroup, PMap<Integer, LeaderClaims>> claims,
+        PartitionMap<LeaderClaims> claims,
         KnownBrokers knownBrokers,
         boolean isStored,
         LogComparisons comparisons,
@@ -23,7 +21,7 @@ record ReplicaKnowledge(
         PSet<Integer> unreachable) {
 
     static final ReplicaKnowledge EMPTY = new ReplicaKnowledge(
-            HashTreePMap.empty(),
+            PartitionMap.empty(),
             KnownBrokers.NONE,
             false,
             LogComparisons.NONE,
@@ -31,17 +29,7 @@ record ReplicaKnowledge(
             HashTreePSet.empty(),
             HashTreePSet.empty());
 
-    LeaderClaims claims(PartitionId partition) {
-        return claims.isEmpty()
-                ? LeaderClaims.NONE
-                : claims(PartitionGroup.of(partition)).getOrDefault(partition.partition(), LeaderClaims.NONE);
-    }
-
-    PMap<Integer, LeaderClaims> claims(PartitionGroup group) {
-        return claims.getOrDefault(group, HashTreePMap.empty());
-    }
-
-    ReplicaKnowledge withClaims(PMap<PartitionGroup, PMap<Integer, LeaderClaims>> newClaims) {
+    ReplicaKnowledge withClaims(PartitionMap<LeaderClaims> newClaims) {
         return new ReplicaKnowledge(newClaims, knownBrokers, isStored, comparisons, minIsr, unconfirmed, unreachable);
     }
 

@@ -64,8 +64,7 @@ public final class Replicas {
 
     /** The list of these ids, in the collection's order. */
     public static Replicas of(Collection<Integer> ids) {
-        return INTERNER.intern(
-                new Replicas(ids.stream().mapToInt(Integer::intValue).toArray()));
+        return interned(ids.stream().mapToInt(Integer::intValue).toArray());
     }
 
     /** How many ids are in the list. */
@@ -120,14 +119,21 @@ public final class Replicas {
 
     /** The ids for which the predicate holds, in this list's order. */
     public Replicas filter(IntPredicate predicate) {
-        int[] kept = new int[ids.length];
+        // Most calls keep all ids, and then allocate nothing.
         int count = 0;
-        for (int id : ids) {
-            if (predicate.test(id)) {
-                kept[count++] = id;
+        while (count < ids.length && predicate.test(ids[count])) {
+            count++;
+        }
+        if (count == ids.length) {
+            return this;
+        }
+        int[] kept = Arrays.copyOf(ids, ids.length - 1);
+        for (int i = count + 1; i < ids.length; i++) {
+            if (predicate.test(ids[i])) {
+                kept[count++] = ids[i];
             }
         }
-        return count == ids.length ? this : interned(Arrays.copyOf(kept, count));
+        return count == 0 ? NONE : interned(count == kept.length ? kept : Arrays.copyOf(kept, count));
     }
 
     /** This list without that id. */
@@ -142,13 +148,19 @@ public final class Replicas {
 
     /** This list, followed by the ids of the other that are not in it. */
     public Replicas union(Replicas other) {
-        Replicas missing = other.without(this);
-        if (missing.isEmpty()) {
+        if (containsAll(other)) {
             return this;
         }
-        int[] all = Arrays.copyOf(ids, ids.length + missing.ids.length);
-        System.arraycopy(missing.ids, 0, all, ids.length, missing.ids.length);
-        return INTERNER.intern(new Replicas(all));
+        int[] all = Arrays.copyOf(ids, ids.length + other.ids.length);
+        int count = ids.length;
+        for (int id : other.ids) {
+            if (!contains(id)) {
+                all[count++] = id;
+            }
+        }
+        return Arrays.equals(all, 0, count, other.ids, 0, other.ids.length)
+                ? other
+                : interned(Arrays.copyOf(all, count));
     }
 
     /** The ids in order. */

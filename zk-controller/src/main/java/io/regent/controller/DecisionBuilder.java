@@ -89,7 +89,8 @@ final class DecisionBuilder {
             endComparison(partition);
             // The partition may have lost its leader earlier in this step, which nobody gets to see.
             if (!changes.isEmpty()
-                    && changes.getLast().equals(new Decision.Change(partition, Reason.NO_ELIGIBLE_REPLICA))) {
+                    && changes.getLast().reason() == Reason.NO_ELIGIBLE_REPLICA
+                    && changes.getLast().partition().equals(partition)) {
                 changes.removeLast();
             }
         }
@@ -117,15 +118,16 @@ final class DecisionBuilder {
 
     /** Sets the claims of a partition whose state is decided. See {@link QueryResponses#timedOut} for the wait that this may begin. */
     void setClaims(PartitionId partition, LeaderClaims claims) {
-        Replicas before = editor.base().claims(partition).kafkaIsr();
+
         editor.setClaims(partition, claims);
-        long lagWaitTick = editor.comparisons().lagWaitTick();
+        long lagWaitTick = editor.ticks().lagWait();
         if (!claims.kafkaIsr().isEmpty()
                 && lagWaitTick != tick()
                 && editor.broker(state(partition).leader()).isPresent()
-                && (lagWaitTick == 0 || !before.containsAll(claims.kafkaIsr()))) {
+                && (lagWaitTick == 0
+                        || !editor.base().claims(partition).kafkaIsr().containsAll(claims.kafkaIsr()))) {
             needsTimeout = true;
-            editor.setComparisons(editor.comparisons().withLagWait(tick()));
+            editor.setTicks(editor.ticks().withLagWait(tick()));
         }
     }
 
@@ -141,19 +143,18 @@ final class DecisionBuilder {
 
     /** The time of this step for log comparisons. */
     long tick() {
-        return editor.base().comparisons().tick() + 1;
+        return editor.base().comparisons().ticks().last() + 1;
     }
 
     /** Stores the progress of a comparison that is not finished. */
     void continueComparison(PartitionId partition, LogComparison comparison) {
         needsTimeout |= comparison.sinceTick() == tick();
-        editor.setComparisons(editor.comparisons().with(partition, comparison).at(tick()));
+        editor.setComparison(partition, Optional.of(comparison))
+                .setTicks(editor.ticks().at(tick()));
     }
 
     void endComparison(PartitionId partition) {
-        if (!editor.comparisons().running().isEmpty()) {
-            editor.setComparisons(editor.comparisons().without(partition));
-        }
+        editor.setComparison(partition, Optional.empty());
     }
 
     /** Has a live broker report where its log of the partition ends, below a limit as in {@link LogQuestion}. */

@@ -124,7 +124,7 @@ record Elections(ControllerSettings settings, Term term) {
             decider.progress(partition);
         }
         return now.isLive(builder.state(partition).leader())
-                        || builder.edit().comparisons().of(partition).isPresent()
+                        || builder.edit().comparison(partition).isPresent()
                 ? Outcome.OK
                 : PendingElections.noReplicaAvailable(now, partition);
     }

@@ -1,5 +1,6 @@
 package io.regent.controller;
 
+import io.regent.controller.RuleOutcomes.Outcome;
 import io.regent.controller.decision.Reason;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -56,16 +57,33 @@ final class LeaderAndIsrRules {
             }
             Replicas kafkaIsr = first.isr().union(suspected);
             Replicas isr = acceptsWritesWith(first.leader(), first.isr()) ? first.isr() : kafkaIsr;
-            set(first.leader(), isr, kafkaIsr, first.reason());
+            set(new Outcome(first.leader(), isr, kafkaIsr, first.reason()));
         });
     }
 
     /** Changes the existing state and the claims where they need it. If no leader is left, a {@link LogElection} has to follow. */
-    void apply() {
+    void apply(RuleOutcomes earlier) {
+        Outcome outcome = image.hasFailedLogDirectory() ? decide() : earlier.of(input(), this::decide);
+        set(outcome);
+        if (state.hasLeader() && outcome.leader() == state.leader()) {
+            if (isOnline(state.leader())) {
+                fenceLateAddition().ifPresent(reason -> elect(state.leader(), state.isr(), reason));
+            } else {
+                warnOfSuspectedLeader();
+            }
+        }
+    }
+
+    private RuleOutcomes.Input input() {
+        return new RuleOutcomes.Input(
+                replicas, state.leader(), state.isr(), claims, MinIsr.ofTopic(partition.topic(), image));
+    }
+
+    /** Other partitions reuse the result, so whatever this reads of the partition or its topic must be in {@link #input}. */
+    private Outcome decide() {
         boolean mayStay = members.contains(state.leader()) && !claims.doubtful().contains(state.leader());
         if (mayStay && isOnline(state.leader())) {
-            lead(state.leader());
-            return;
+            return lead(state.leader());
         }
         boolean isOnlySuspected = mayStay && image.isSuspected(state.leader());
         OptionalInt successor = image.marks().leaderOrder(replicas).stream()
@@ -73,15 +91,14 @@ final class LeaderAndIsrRules {
                 .filter(id -> !isOnlySuspected || !image.unreachable().contains(id))
                 .findFirst();
         if (successor.isPresent()) {
-            lead(successor.getAsInt());
-        } else if (isOnlySuspected) {
+            return lead(successor.getAsInt());
+        }
+        if (isOnlySuspected) {
             Replicas kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
             Replicas isr = members.filter(id -> id == state.leader() || kafkaIsr.contains(id));
-            set(state.leader(), isr, kafkaIsr, Reason.FOLLOWER_GONE);
-            warnOfSuspectedLeader();
-        } else {
-            removeLeader();
+            return new Outcome(state.leader(), isr, kafkaIsr, Reason.FOLLOWER_GONE);
         }
+        return removeLeader();
     }
 
     private void warnOfSuspectedLeader() {
@@ -98,7 +115,7 @@ final class LeaderAndIsrRules {
         return image.isReplicaEligible(id, partition) && !claims.doubtful().contains(id);
     }
 
-    private void lead(int leader) {
+    private Outcome lead(int leader) {
         Replicas first = Replicas.of(leader);
         Replicas kafkaIsr = first.union(nextKafkaIsr(first.union(claims.kafkaIsr(state))));
         if (image.isConfirmed(leader)) {
@@ -112,11 +129,10 @@ final class LeaderAndIsrRules {
             kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
         }
         if (leader != state.leader()) {
-            set(leader, isr, kafkaIsr, state.hasLeader() ? Reason.LEADER_GONE : Reason.LEADER_BACK);
-        } else {
-            set(leader, isr, kafkaIsr, members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_REPAIRED);
-            fenceLateAddition().ifPresent(reason -> elect(leader, state.isr(), reason));
+            return new Outcome(leader, isr, kafkaIsr, state.hasLeader() ? Reason.LEADER_GONE : Reason.LEADER_BACK);
         }
+        return new Outcome(
+                leader, isr, kafkaIsr, members.equals(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_REPAIRED);
     }
 
     /** Whether the leader still repeats a {@link ControlledShutdown} that Kafka's controller would have granted. */
@@ -139,16 +155,15 @@ final class LeaderAndIsrRules {
     }
 
     /** The last leader stays in the ISR, as its first member: it may have acknowledged records that no other replica has. */
-    private void removeLeader() {
+    private Outcome removeLeader() {
         if (members.isEmpty()) {
             // Another client has written an ISR without a replica. It stays until an unclean election replaces it.
-            set(PartitionState.NO_LEADER, state.isr(), Replicas.NONE, Reason.NO_ELIGIBLE_REPLICA);
-            return;
+            return new Outcome(PartitionState.NO_LEADER, state.isr(), Replicas.NONE, Reason.NO_ELIGIBLE_REPLICA);
         }
         Replicas kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
         int last = members.contains(state.lastLeader()) ? state.lastLeader() : members.get(0);
         Replicas isr = Replicas.of(last).union(members.filter(kafkaIsr::contains));
-        set(PartitionState.NO_LEADER, isr, kafkaIsr, Reason.NO_ELIGIBLE_REPLICA);
+        return new Outcome(PartitionState.NO_LEADER, isr, kafkaIsr, Reason.NO_ELIGIBLE_REPLICA);
     }
 
     private Replicas nextKafkaIsr(Replicas before) {
@@ -173,11 +188,11 @@ final class LeaderAndIsrRules {
         return (isOnline(id) || image.isSuspected(id)) && !restarts.hasCrashed(id);
     }
 
-    private void set(int leader, Replicas isr, Replicas kafkaIsr, Reason reason) {
-        if (leader != state.leader() || !isr.equals(state.isr())) {
-            elect(leader, isr, reason);
+    private void set(Outcome outcome) {
+        if (outcome.leader() != state.leader() || !outcome.isr().equals(state.isr())) {
+            elect(outcome.leader(), outcome.isr(), outcome.reason());
         }
-        builder.setClaims(partition, LeaderClaims.of(builder.state(partition), kafkaIsr, claims.doubtful()));
+        builder.setClaims(partition, LeaderClaims.of(builder.state(partition), outcome.kafkaIsr(), claims.doubtful()));
     }
 
     private void elect(int leader, Replicas isr, Reason reason) {

@@ -53,7 +53,10 @@ final class LogContest {
         if (incumbents.size() + others.size() == 1) {
             return Optional.of(best);
         }
-        incumbents.union(others).toList().forEach(this::end);
+        incumbents.union(others).stream().forEach(this::end);
+        if (isWaiting) {
+            return Optional.empty();
+        }
         List<Integer> latestFirst = others.stream()
                 .boxed()
                 .sorted(Comparator.comparing(this::end, LATEST_FIRST))
@@ -130,8 +133,8 @@ final class LogContest {
     }
 
     private Probe query(Subject subject) {
-        Probe probe = Probe.queried(epochOf(subject.brokerId()), builder.tick());
-        comparison = comparison.with(subject, probe);
+        Probe probe = Probe.queried(subject, epochOf(subject.brokerId()), builder.tick());
+        comparison = comparison.with(probe);
         builder.queryLogEnd(subject.brokerId(), partition, subject.limit());
         isWaiting = true;
         return probe;
@@ -143,7 +146,7 @@ final class LogContest {
     }
 
     private boolean hasExpired(Probe probe) {
-        return builder.edit().comparisons().hasExpired(probe.queryTick());
+        return builder.edit().ticks().hasExpired(probe.queryTick());
     }
 
     private long epochOf(int brokerId) {

@@ -60,7 +60,7 @@ final class LogElection {
 
     /** @param isRequested whether an operator requests an unclean election in this step */
     void advance(boolean isRequested) {
-        Optional<LogComparison> running = builder.edit().comparisons().of(partition);
+        Optional<LogComparison> running = builder.edit().comparison(partition);
         boolean ordered = isRequested || running.filter(LogComparison::ordered).isPresent();
         Optional<String> condition = ordered || live.isEmpty() ? Optional.empty() : conditionWithoutTimer();
         if (live.isEmpty() || condition.isPresent()) {
@@ -75,7 +75,7 @@ final class LogElection {
         Replicas absent = members.isEmpty() ? Replicas.NONE : replicas.without(live);
         Replicas overdue = winner.map(best -> overdue(contest, best)).orElse(Replicas.NONE);
 
-        if (!absent.isEmpty() && !ordered && !builder.edit().comparisons().hasExpired(begun.sinceTick())) {
+        if (!absent.isEmpty() && !ordered && !builder.edit().ticks().hasExpired(begun.sinceTick())) {
             winner.ifPresent(best -> addToIsr(live.filter(id -> contest.haveSameLog(id, best))));
             builder.continueComparison(partition, contest.comparison());
             builder.warnOfPartition("Partition " + partition + " has no leader until the replicas " + absent

@@ -20,11 +20,16 @@ public final class MinIsr {
     }
 
     private static int on(int brokerId, String topic, ClusterImage image, IntSupplier staticSetting) {
-        OptionalInt own = image.topic(topic)
+        return ofTopic(topic, image)
+                .orElseGet(() -> image.minIsrOverrides().on(brokerId).orElseGet(staticSetting));
+    }
+
+    /** The topic's own setting. */
+    static OptionalInt ofTopic(String topic, ClusterImage image) {
+        return image.topic(topic)
                 .map(TopicImage::config)
                 .map(MinIsrOverrides::in)
                 .orElse(OptionalInt.empty());
-        return own.orElseGet(() -> image.minIsrOverrides().on(brokerId).orElseGet(staticSetting));
     }
 
     /** The highest setting on any of these brokers, since each of them may come to lead. Not capped by the number of replicas. */

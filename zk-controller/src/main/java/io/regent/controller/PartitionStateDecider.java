@@ -25,6 +25,7 @@ final class PartitionStateDecider {
     private final ControllerSettings settings;
     private final ClusterImage image;
     private final Restarts restarts;
+    private final RuleOutcomes outcomes = new RuleOutcomes();
     /** ISRs whose members are all online, each with its replica list. */
     private final Map<Replicas, Replicas> onlineIsrs = new HashMap<>();
 
@@ -60,7 +61,7 @@ final class PartitionStateDecider {
     }
 
     private void decideLeaderAndIsr(PartitionId partition) {
-        new LeaderAndIsrRules(builder, image, restarts, partition).apply();
+        new LeaderAndIsrRules(builder, image, restarts, partition).apply(outcomes);
         if (!builder.state(partition).hasLeader()) {
             new LogElection(builder, image, settings, partition).advance(false);
         }

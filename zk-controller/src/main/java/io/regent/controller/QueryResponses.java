@@ -37,8 +37,8 @@ record QueryResponses(ControllerSettings settings, Term term) {
      */
     Decision timedOut(ClusterImage now, Event.ComparisonsTimedOut event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        builder.edit().setComparisons(now.comparisons().expiredUpTo(event.tick()));
-        if (now.comparisons().lagWaitTick() != builder.edit().comparisons().lagWaitTick()) {
+        builder.edit().setTicks(now.comparisons().ticks().expiredUpTo(event.tick()));
+        if (now.comparisons().ticks().lagWait() != builder.edit().ticks().lagWait()) {
             for (PartitionId partition : now.partitionsWithClaims()) {
                 PartitionState state = now.state(partition);
                 if (now.isLive(state.leader())

@@ -81,8 +81,10 @@ final class Restarts {
      */
     void handle(DecisionBuilder builder, ClusterImage image) {
         SortedMap<Integer, KnownBrokers.Entry> entries = new TreeMap<>(known.brokers());
+        boolean hasUnreadableTopic =
+                !crashed.isEmpty() && image.topics().stream().anyMatch(TopicImage::isUnreadable);
         for (BrokerRegistration broker : unhandled) {
-            if (!hasCrashed(broker.id()) || markDoubtful(builder, image, broker.id())) {
+            if (!hasCrashed(broker.id()) || markDoubtful(builder, image, broker.id(), hasUnreadableTopic)) {
                 entries.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), KnownBrokers.UNKNOWN_MIN_ISR));
             }
         }
@@ -91,9 +93,10 @@ final class Restarts {
     }
 
     /** Returns false if an unreadable znode may hide a replica. The term after its repair then has to handle the crash. */
-    private boolean markDoubtful(DecisionBuilder builder, ClusterImage image, int brokerId) {
+    private boolean markDoubtful(
+            DecisionBuilder builder, ClusterImage image, int brokerId, boolean hasUnreadableTopic) {
         boolean hasRunBefore = known.entry(brokerId).isPresent();
-        boolean isHidden = image.topics().stream().anyMatch(TopicImage::isUnreadable);
+        boolean isHidden = hasUnreadableTopic;
         for (TopicImage topic : image.topicsOf(brokerId)) {
             for (int number = 0; number < topic.partitionCount(); number++) {
                 PartitionState state = topic.state(number);

@@ -10,13 +10,14 @@ import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.LeaderClaimsZnode;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Makes the writes that store the claims of one decision. A partition's claims go into the same commit as its state. A group whose
@@ -34,8 +35,8 @@ final class ClaimWrites {
     /** The groups of the open commit. */
     private final SortedSet<PartitionGroup> open = new TreeSet<>();
 
-    /** The partitions whose new claims are in the open commit or an earlier one. */
-    private final Set<PartitionId> added = new HashSet<>();
+    /** The partitions whose new claims are in the open commit or an earlier one, by topic. */
+    private final Map<String, BitSet> added = new HashMap<>();
 
     /** Whether a group that was written still has a znode. */
     private final Map<PartitionGroup, Boolean> exists = new HashMap<>();
@@ -51,7 +52,8 @@ final class ClaimWrites {
         List<Write> deletes = new ArrayList<>();
         if (!before.knownBrokers().isKept()) {
             for (PartitionGroup group : unwritten) {
-                if (before.hasClaims(group) && before.claims(group).isEmpty()) {
+                if (before.hasClaims(group)
+                        && before.numbersWithClaims(group).findAny().isEmpty()) {
                     deletes.add(new Write.Delete(LeaderClaimsZnode.path(group), Write.ANY_VERSION));
                     exists.put(group, false);
                 }
@@ -80,9 +82,7 @@ final class ClaimWrites {
 
     /** The most bytes that the write of this group takes. */
     int maxBytes(PartitionGroup group) {
-        int entries = Math.min(
-                PartitionGroup.SIZE,
-                before.claims(group).size() + after.claims(group).size());
+        int entries = Math.min(PartitionGroup.SIZE, (int) numbers(group).count());
         int replicas = Math.max(mostReplicas(before, group), mostReplicas(after, group));
         return Write.OVERHEAD_BYTES
                 + LeaderClaimsZnode.path(group).length()
@@ -95,7 +95,7 @@ final class ClaimWrites {
 
     /** Adds the partition's new entry to the open commit. */
     void add(PartitionId partition) {
-        added.add(partition);
+        addedOf(partition.topic()).set(partition.partition());
         open.add(PartitionGroup.of(partition));
     }
 
@@ -106,7 +106,7 @@ final class ClaimWrites {
 
     /** Adds all of a group to the open commit. */
     void addAll(PartitionGroup group) {
-        numbers(group).forEach(number -> added.add(new PartitionId(group.topic(), number)));
+        numbers(group).forEach(addedOf(group.topic())::set);
         open.add(group);
     }
 
@@ -132,21 +132,25 @@ final class ClaimWrites {
         return writes;
     }
 
-    private SortedSet<Integer> numbers(PartitionGroup group) {
-        SortedSet<Integer> numbers = new TreeSet<>(before.claims(group).keySet());
-        numbers.addAll(after.claims(group).keySet());
-        return numbers;
+    private BitSet addedOf(String topic) {
+        return added.computeIfAbsent(topic, name -> new BitSet());
+    }
+
+    /** The partitions that have claims before the decision, followed by those that have claims after it. */
+    private IntStream numbers(PartitionGroup group) {
+        return IntStream.concat(before.numbersWithClaims(group), after.numbersWithClaims(group));
     }
 
     private LeaderClaimsZnode.Content content(PartitionGroup group) {
         List<LeaderClaimsZnode.Entry> entries = new ArrayList<>();
-        for (int number : numbers(group)) {
+        BitSet isAdded = addedOf(group.topic());
+        for (int number : numbers(group).sorted().distinct().toArray()) {
             PartitionId partition = new PartitionId(group.topic(), number);
-            ClusterImage image = added.contains(partition) ? after : before;
+            ClusterImage image = isAdded.get(number) ? after : before;
             PartitionState state = image.state(partition);
-            if (!image.claims(partition).isEmpty()) {
-                entries.add(new LeaderClaimsZnode.Entry(
-                        number, state.version(), state.controllerEpoch(), image.claims(partition)));
+            LeaderClaims claims = image.claims(partition);
+            if (!claims.isEmpty()) {
+                entries.add(new LeaderClaimsZnode.Entry(number, state.version(), state.controllerEpoch(), claims));
             }
         }
         return new LeaderClaimsZnode.Content(

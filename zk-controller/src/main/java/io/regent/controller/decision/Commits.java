@@ -195,9 +195,10 @@ public final class Commits implements Iterator<Commit> {
 
     /** The same, with room for the claims of this group in the same commit. */
     private void putWithClaims(List<Write> together, PartitionGroup group) {
-        int claimBytes = claims.maxBytes(group);
+
         closeUnlessRoomFor(together.size(), sizeBytes(together));
         if (!claims.isOpen(group)) {
+            int claimBytes = claims.maxBytes(group);
             closeUnlessRoomFor(together.size() + 1, sizeBytes(together) + claimBytes);
             reservedWrites++;
             bytes += claimBytes;

@@ -1,19 +1,21 @@
 package io.regent.controller.port;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
  * What all nodes report about nodes that are silent to them. Immutable and pure.
  *
  * <p>A report is about a node, whatever its broker epoch, so a new registration does not end it.
  *
- * @param byWitness for each node that reports silence, the nodes that are silent to it
+ * @param witnesses the nodes that report silence
+ * @param reporters the other witnesses that report each silent node. Every node is judged after each report, so a verdict must not
+ *     search all reports
  */
-public record SilenceReports(Map<Integer, Set<PeerWatch.Silent>> byWitness) {
+public record SilenceReports(Set<Integer> witnesses, Map<PeerWatch.Silent, Set<Integer>> reporters) {
 
     /** Nobody reports anything. */
     public static final SilenceReports NONE = new SilenceReports(Map.of());
@@ -22,20 +24,38 @@ public record SilenceReports(Map<Integer, Set<PeerWatch.Silent>> byWitness) {
     public static final int MIN_REPORTERS = 2;
 
     public SilenceReports {
-        byWitness = Map.copyOf(byWitness);
+        witnesses = Set.copyOf(witnesses);
+        reporters = Map.copyOf(reporters);
+    }
+
+    /** @param byWitness for each node that reports silence, the nodes that are silent to it */
+    public SilenceReports(Map<Integer, Set<PeerWatch.Silent>> byWitness) {
+        this(byWitness.keySet(), bySilentNode(byWitness));
+    }
+
+    private static Map<PeerWatch.Silent, Set<Integer>> bySilentNode(Map<Integer, Set<PeerWatch.Silent>> byWitness) {
+        Map<PeerWatch.Silent, Set<Integer>> reporters = new HashMap<>();
+        byWitness.forEach((witness, nodes) -> nodes.stream()
+                .filter(node -> node.brokerId() != witness)
+                .forEach(node ->
+                        reporters.computeIfAbsent(node, any -> new HashSet<>()).add(witness)));
+        return reporters;
     }
 
     /** Whether most witnesses report the node, and also find that its host accepts connections. */
     public boolean hangsForMost(int nodeId) {
-        PeerWatch.Silent hanging = new PeerWatch.Silent(nodeId, true);
-        return areMost(witnesses(nodeId, silent -> silent.contains(hanging)), nodeId);
+        return areMost(reportersOf(nodeId, true), nodeId);
     }
 
     /** The witnesses that report this node, in order. */
     private Set<Integer> reportersOf(int nodeId) {
-        PeerWatch.Silent hanging = new PeerWatch.Silent(nodeId, true);
-        PeerWatch.Silent unreachable = new PeerWatch.Silent(nodeId, false);
-        return witnesses(nodeId, silent -> silent.contains(hanging) || silent.contains(unreachable));
+        Set<Integer> all = new TreeSet<>(reportersOf(nodeId, true));
+        all.addAll(reportersOf(nodeId, false));
+        return all;
+    }
+
+    private Set<Integer> reportersOf(int nodeId, boolean hangs) {
+        return reporters.getOrDefault(new PeerWatch.Silent(nodeId, hangs), Set.of());
     }
 
     /**
@@ -50,23 +70,13 @@ public record SilenceReports(Map<Integer, Set<PeerWatch.Silent>> byWitness) {
             return reporters;
         }
         Set<Integer> remaining = new HashSet<>(before);
-        remaining.retainAll(byWitness.keySet());
+        remaining.retainAll(witnesses);
         return reporters.containsAll(remaining) ? remaining : Set.of();
-    }
-
-    private Set<Integer> witnesses(int nodeId, Predicate<Set<PeerWatch.Silent>> reports) {
-        Set<Integer> found = new TreeSet<>();
-        byWitness.forEach((witness, silent) -> {
-            if (witness != nodeId && reports.test(silent)) {
-                found.add(witness);
-            }
-        });
-        return found;
     }
 
     /** More than half of the other witnesses, and at least two. */
     private boolean areMost(Set<Integer> reporters, int nodeId) {
-        int others = byWitness.size() - (byWitness.containsKey(nodeId) ? 1 : 0);
+        int others = witnesses.size() - (witnesses.contains(nodeId) ? 1 : 0);
         return reporters.size() >= MIN_REPORTERS && 2 * reporters.size() > others;
     }
 }

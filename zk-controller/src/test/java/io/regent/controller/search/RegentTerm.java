@@ -126,7 +126,7 @@ record RegentTerm(
         print.add(timeoutTick.isPresent()).add(topicConfig().hashCode());
         image.comparisons()
                 .of(PARTITION)
-                .ifPresent(running -> print.add(image.comparisons().hasExpired(running.sinceTick())));
+                .ifPresent(running -> print.add(image.comparisons().ticks().hasExpired(running.sinceTick())));
         int queried = 0;
         for (BrokerQuery query : queries) {
             queried |= 1 << (2 * query.brokerId() + (query instanceof BrokerQuery.Settings ? 1 : 0));

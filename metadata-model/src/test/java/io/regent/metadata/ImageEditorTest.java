@@ -68,14 +68,15 @@ class ImageEditorTest {
 
     @Test
     void imagesShareTheirListOfBrokersUntilABrokerChanges() {
-ClusterImage next = image.edit().removeTopic("logs").setSuspected(Set.of(9)).image();
+        ClusterImage next =
+                image.edit().removeTopic("logs").setSuspected(Set.of(9)).image();
 
-assertThat(next.brokersInMetadata()).isSameAs(image.brokersInMetadata());
-assertThat(next.edit().removeBroker(2).image().brokersInMetadata()).containsOnlyKeys(1, 3);
-}
+        assertThat(next.brokersInMetadata()).isSameAs(image.brokersInMetadata());
+        assertThat(next.edit().removeBroker(2).image().brokersInMetadata()).containsOnlyKeys(1, 3);
+    }
 
-@Test
-void theDeltaHasOnlyWhatWasTouched() {
+    @Test
+    void theDeltaHasOnlyWhatWasTouched() {
         ImageEditor editor = image.edit();
         editor.setState(ORDERS_1, image.state(ORDERS_1).withIsr(Replicas.of(2), LeaderRecovery.RECOVERED, 7));
         editor.removeBroker(3);

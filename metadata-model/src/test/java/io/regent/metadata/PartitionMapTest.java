@@ -12,13 +12,15 @@ class PartitionMapTest {
     private static final PartitionId IN_NEXT_GROUP = new PartitionId("orders", PartitionGroup.SIZE + 3);
     private static final PartitionId OF_OTHER_TOPIC = new PartitionId("logs", 3);
 
-    private final PartitionMap.Editor<String> editor = PartitionMap.<String>empty().edit();
+    private final PartitionMap.Editor<String> editor =
+            PartitionMap.<String>empty().edit();
 
     @Test
     void partitionsAreListedInOrderAndKeepTheirOwnValues() {
         PartitionMap<String> map = add(IN_NEXT_GROUP, NEIGHBOUR, FIRST, OF_OTHER_TOPIC);
 
-        assertThat(map.partitions()).containsExactly(OF_OTHER_TOPIC, FIRST, NEIGHBOUR, IN_NEXT_GROUP)
+        assertThat(map.partitions())
+                .containsExactly(OF_OTHER_TOPIC, FIRST, NEIGHBOUR, IN_NEXT_GROUP)
                 .allSatisfy(partition -> assertThat(map.get(partition)).contains(partition.toString()));
     }
 
@@ -68,7 +70,8 @@ class PartitionMapTest {
         add(FIRST, OF_OTHER_TOPIC);
         editor.set(IN_NEXT_GROUP, Optional.of("new"));
 
-        assertThat(editor.removeTopic("orders")).containsExactlyInAnyOrder(PartitionGroup.of(FIRST), PartitionGroup.of(IN_NEXT_GROUP));
+        assertThat(editor.removeTopic("orders"))
+                .containsExactlyInAnyOrder(PartitionGroup.of(FIRST), PartitionGroup.of(IN_NEXT_GROUP));
         assertThat(editor.build().partitions()).containsExactly(OF_OTHER_TOPIC);
     }
 

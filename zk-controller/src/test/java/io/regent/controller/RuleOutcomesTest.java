@@ -32,7 +32,11 @@ class RuleOutcomesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aPartitionIsDecidedAmongSimilarOnesAsItIsAlone(boolean hasFailedLogDirectory) {
-        ImageEditor editor = ClusterImage.EMPTY.edit().putBroker(broker(2)).putBroker(broker(3)).setSuspected(Set.of(1));
+        ImageEditor editor = ClusterImage.EMPTY
+                .edit()
+                .putBroker(broker(2))
+                .putBroker(broker(3))
+                .setSuspected(Set.of(1));
         addTopic(editor, "lenient", 1);
         addTopic(editor, "strict", 3);
         addTopic(editor, "twin", 1);
@@ -65,7 +69,8 @@ class RuleOutcomesTest {
             for (int leader : isr.toList()) {
                 PartitionId partition = new PartitionId(name, number++);
                 PartitionState state = PartitionState.first(leader, isr, 0);
-                editor.setAssignment(partition, Assignment.of(lists.get(0))).setState(partition, state)
+                editor.setAssignment(partition, Assignment.of(lists.get(0)))
+                        .setState(partition, state)
                         .setClaims(partition, LeaderClaims.of(state, lists.get(2), lists.get(3)));
             }
         }

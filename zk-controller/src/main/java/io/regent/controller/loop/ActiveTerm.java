@@ -55,8 +55,7 @@ final class ActiveTerm {
     private final LoopPorts ports;
     private final TermObserver observer;
     private final CommitQueue commits;
-    private final CommitQueue.Delays delays;
-    private final long recoveryTimeoutMs;
+    private final ComparisonTimer comparisonTimer;
     private final StateChangeLog stateChangeLog;
     private final PlanPacer pacer;
     private final WarningThrottle warnings = new WarningThrottle();
@@ -99,8 +98,7 @@ final class ActiveTerm {
             CommitQueue.Delays delays,
             TermObserver observer,
             long recoveryTimeoutMs) {
-        this.delays = delays;
-        this.recoveryTimeoutMs = recoveryTimeoutMs;
+        this.comparisonTimer = new ComparisonTimer(recoveryTimeoutMs, delays, this::add);
         this.term = term;
         this.core = core;
         this.ports = ports;
@@ -165,6 +163,7 @@ final class ActiveTerm {
 
     /** Queues an event. An event that contains the complete current state replaces an older one of its type that still waits. */
     void add(Event event) {
+        comparisonTimer.observe(event);
         if (event.replacesOlder()) {
             if (!loaded) {
                 // The image being loaded is newer, or the event will be observed again.
@@ -328,9 +327,7 @@ final class ActiveTerm {
         observer.durable(decision, commitCount);
         pacer.durable(event.event(), decision);
         decision.followUps().queries().forEach(query -> ports.link().query(term, query));
-        decision.followUps()
-                .timeoutTick()
-                .ifPresent(tick -> delays.after(recoveryTimeoutMs, () -> add(new Event.ComparisonsTimedOut(tick))));
+        decision.followUps().timeoutTick().ifPresent(comparisonTimer::start);
         PendingElections.of(decision).ifPresent(pending -> elections.put(event.request(), pending));
         if (!elections.containsKey(event.request())) {
             respond(event, decision);

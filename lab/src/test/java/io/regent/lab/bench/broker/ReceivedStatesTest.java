@@ -53,15 +53,15 @@ class ReceivedStatesTest {
 
     @Test
     void aStateWithoutALeaderDoesNotCount() {
-ExpectedStates expected = received.expect(METADATA, partitions(2), 0, null);
+        ExpectedStates expected = received.expect(METADATA, partitions(2), 0, null);
 
-received.receiver(METADATA, 1, 100).state(2, -1, 7);
+        received.receiver(METADATA, 1, 100).state(2, -1, 7);
 
-assertThat(expected.completed()).isNotDone();
-}
+        assertThat(expected.completed()).isNotDone();
+    }
 
-@Test
-void theOtherKindOfRequestDoesNotCount() {
+    @Test
+    void theOtherKindOfRequestDoesNotCount() {
         ExpectedStates expected = received.expect(StateRequest.LEADER_AND_ISR, partitions(2), 0, null);
         receive(1, 2, 7, 100);
         assertThat(expected.completed()).isNotDone();

@@ -70,25 +70,37 @@ class LocalClusterIT {
         printsLogsAsText();
     }
 
-    @Test void anEnsembleOutlivesItsLeaderAndReturnsServerByServer() throws Exception {
-int port = consecutivePorts(4);
-cluster("up", "--brokers=1", "--port=" + port, "--zookeepers=3", "--zookeeper-port=" + (port + 1));
-assertThat(status().findValuesAsText("mode")).containsExactlyInAnyOrder("leader", "follower", "follower", "null");
-assertThatThrownBy(() -> cluster("up", "--zookeepers=1")).hasMessageContaining("was created with 3 ZooKeeper servers");
+    @Test
+    void anEnsembleOutlivesItsLeaderAndReturnsServerByServer() throws Exception {
+        int port = consecutivePorts(4);
+        cluster("up", "--brokers=1", "--port=" + port, "--zookeepers=3", "--zookeeper-port=" + (port + 1));
+        assertThat(status().findValuesAsText("mode"))
+                .containsExactlyInAnyOrder("leader", "follower", "follower", "null");
+        assertThatThrownBy(() -> cluster("up", "--zookeepers=1"))
+                .hasMessageContaining("was created with 3 ZooKeeper servers");
 
-cluster("kill", "zookeeper-leader");
-await().atMost(ItCluster.TIMEOUT).untilAsserted(() -> assertThat(cluster("status")).contains("dead", "ZooKeeper leader", "controller, epoch"));
+        cluster("kill", "zookeeper-leader");
+        await().atMost(ItCluster.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(cluster("status")).contains("dead", "ZooKeeper leader", "controller, epoch"));
 
-cluster("kill", "1", "zookeeper");
-assertThat(cluster("start", "zookeeper-2")).contains("once a majority");
-assertThatThrownBy(() -> cluster("start", "1")).hasMessageContaining("has no quorum");
-assertThat(cluster("start", "zookeeper-1")).contains("Started ZooKeeper 1", "it serves after"); }
+        cluster("kill", "1", "zookeeper");
+        assertThat(cluster("start", "zookeeper-2")).contains("once a majority");
+        assertThatThrownBy(() -> cluster("start", "1")).hasMessageContaining("has no quorum");
+        assertThat(cluster("start", "zookeeper-1")).contains("Started ZooKeeper 1", "it serves after");
+    }
 
-/** Returns the first of them. */
-private static int consecutivePorts(int count) {
-return Stream.generate(() -> TestPorts.next(count)).limit(PORT_ATTEMPTS).filter(ports -> ports.getLast() - ports.getFirst() == count - 1).findFirst().orElseThrow().getFirst(); }
+    /** Returns the first of them. */
+    private static int consecutivePorts(int count) {
+        return Stream.generate(() -> TestPorts.next(count))
+                .limit(PORT_ATTEMPTS)
+                .filter(ports -> ports.getLast() - ports.getFirst() == count - 1)
+                .findFirst()
+                .orElseThrow()
+                .getFirst();
+    }
 
-private void restartsTheControllerLast() throws Exception {
+    private void restartsTheControllerLast() throws Exception {
         JsonNode before = status();
         int controller = before.at("/controller/id").asInt();
         int other = 3 - controller;

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
  * #MAX_DELAY_MS} at most. Any thread may call it; none is blocked.
  */
 public final class SuspectLeaders {
-    /** Longer than the election of new leaders takes. After that a client is better served by another broker. */
-    static final long MAX_DELAY_MS = 500;
+    /** Longer than the election of new leaders takes, even after one of ZooKeeper's. After that a client is better served by another broker. */
+    static final long MAX_DELAY_MS = 1_000;
 
     /** How often it checks whether a suspect is alive after all, which no UpdateMetadata reports. */
     private static final long LOOK_MS = 50;

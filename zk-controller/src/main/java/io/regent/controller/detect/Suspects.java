@@ -13,7 +13,7 @@ final class Suspects {
      * How long a node stays suspect. By then a dead node has been replaced, or the failover takes a whole session timeout, which
      * is too long to wait.
      */
-    static final long FRESH_MS = 500;
+    static final long FRESH_MS = 1_000;
 
     /** Bounded by the number of nodes ever watched. */
     private final Map<Integer, Long> sinceMs = new ConcurrentHashMap<>();

@@ -31,10 +31,16 @@ final class ServerEvidence {
     static final int QUERY_TICKS = 2;
     static final int SILENT_TICKS = 4;
 
+    /** A server that keeps responding is queried less and less often, so that the queries do not add to its load. */
+    private static final int MAX_REST_TICKS = 16;
+
     private final Map<InetSocketAddress, Server> servers = new LinkedHashMap<>();
 
     private static final class Server {
         private int quietTicks;
+        /** The ticks that do not count after a response. At least one, which completes only a part of an interval. */
+        private int restTicks = 1;
+
         private boolean queried;
         private boolean responded;
         private OptionalLong zxid = OptionalLong.empty();
@@ -87,8 +93,8 @@ final class ServerEvidence {
         server.zxid = zxid;
         server.responded = true;
         server.queried = false;
-        // The next tick completes only a part of an interval.
-        server.quietTicks = -1;
+        server.quietTicks = -server.restTicks;
+        server.restTicks = Math.min(2 * server.restTicks, MAX_REST_TICKS);
     }
 
     /** The server has refused or closed the query's connection. It is not silent, but no reason to leave another server either. */

@@ -10,6 +10,8 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;
@@ -30,7 +32,13 @@ final class ServerMonitor implements Runnable {
     /** One in this many heartbeats passes through ZooKeeper's leader, because a follower that has lost it still serves reads. */
     private static final int SYNC_EVERY = 5;
 
-    private static final int QUERY_TIMEOUT_MS = 2_000;
+    /** The timeout is long, so that queries do not pile up at an overloaded server. No decision waits for it. */
+    private static final int QUERY_TIMEOUT_MS = 10_000;
+
+    /** The limit for each server. Without it, the handshakes of many nodes could delay heartbeats and so cause more handshakes. */
+    private static final int MAX_TLS_QUERIES = 8;
+
+    private static final long TLS_QUERIES_WINDOW_MS = 60_000;
 
     /** A move during a write costs the controller its term. Beyond this limit, only the client's own timeouts end a connection. */
     private static final int MAX_MOVES = 3;
@@ -41,9 +49,12 @@ final class ServerMonitor implements Runnable {
     private final Servers servers;
     private final ZkSecurity security;
     private final boolean leavesEstablished;
+    private final AttemptLimit tlsQueries;
     private final AttemptLimit moves = new AttemptLimit(MAX_MOVES, MOVES_WINDOW_MS);
     /** What other threads have found since the last tick: at most one entry for each heartbeat and query. */
     private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
+
+    private volatile Optional<SSLContext> tlsContext = Optional.empty();
 
     private ServerEvidence evidence;
     private Optional<Connection> previous = Optional.empty();
@@ -57,6 +68,7 @@ final class ServerMonitor implements Runnable {
         this.servers = servers;
         this.security = security;
         this.leavesEstablished = leavesEstablished;
+        this.tlsQueries = new AttemptLimit(MAX_TLS_QUERIES * servers.size(), TLS_QUERIES_WINDOW_MS);
         this.evidence = new ServerEvidence(servers.all());
     }
 
@@ -84,7 +96,8 @@ final class ServerMonitor implements Runnable {
             endWait();
         }
         if (!established || heartbeatInFlight) {
-            evidence.tick(stalled).forEach(this::query);
+            boolean mayQuery = tlsQueries.waitMs(Time.SYSTEM.hiResClockMs()) == 0;
+            evidence.tick(stalled && mayQuery).forEach(this::query);
             servers.skip(evidence.silent());
             current.ifPresent(this::leaveIfFailed);
         } else if (leavesEstablished) {
@@ -116,20 +129,35 @@ final class ServerMonitor implements Runnable {
     }
 
     private void query(InetSocketAddress server) {
+        if (security.hasTls() && !evidence.silent().contains(server)) {
+            var unused = tlsQueries.tryAcquire(Time.SYSTEM.hiResClockMs());
+        }
         ServerEvidence ofThisWait = evidence;
         Thread.ofPlatform().daemon().name("zookeeper-examine").start(() -> {
             try {
-                String status = ServerStatus.read(server.getHostString(), server.getPort(), security, QUERY_TIMEOUT_MS);
+                String status = ServerStatus.readWith(this::tlsContext, server, security, QUERY_TIMEOUT_MS);
                 outcomes.add(
                         status.isEmpty()
                                 ? () -> ofThisWait.refused(server)
                                 : () -> ofThisWait.responded(server, ServerStatus.zxid(status)));
             } catch (SocketTimeoutException | NoRouteToHostException | UnknownHostException e) {
                 outcomes.add(() -> ofThisWait.unreachable(server));
+            } catch (SSLException e) {
+                // The stores may have been replaced since they were read.
+                tlsContext = Optional.empty();
+                outcomes.add(() -> ofThisWait.refused(server));
             } catch (IOException e) {
                 outcomes.add(() -> ofThisWait.refused(server));
             }
         });
+    }
+
+    /** The queries share one context, so that the stores are not decrypted for each of them. */
+    private synchronized SSLContext tlsContext(ZkSecurity stores) throws SSLException {
+        Optional<SSLContext> kept = tlsContext;
+        SSLContext context = kept.isPresent() ? kept.get() : ClientConfig.tlsContext(stores);
+        tlsContext = Optional.of(context);
+        return context;
     }
 
     private void leaveIfFailed(Connection connection) {

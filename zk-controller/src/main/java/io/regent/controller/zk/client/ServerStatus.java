@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -48,22 +49,42 @@ public final class ServerStatus {
         return send("srvr", host, port, tls, timeoutMs);
     }
 
+    /** As {@link #read}, for a caller that queries often and keeps its TLS context. */
+    static String readWith(TlsContexts contexts, InetSocketAddress server, ZkSecurity security, int timeoutMs)
+            throws IOException {
+        Optional<ZkSecurity> tls = Optional.of(security).filter(ZkSecurity::hasTls);
+        return send("srvr", server.getHostString(), server.getPort(), tls, contexts, timeoutMs);
+    }
+
+    /** Provides the context of a TLS connection. */
+    interface TlsContexts {
+        SSLContext of(ZkSecurity security) throws SSLException;
+    }
+
     private static String send(String word, String host, int port, Optional<ZkSecurity> tls, int timeoutMs)
+            throws IOException {
+        return send(word, host, port, tls, ClientConfig::tlsContext, timeoutMs);
+    }
+
+    private static String send(
+            String word, String host, int port, Optional<ZkSecurity> tls, TlsContexts contexts, int timeoutMs)
             throws IOException {
         try (Socket plain = new Socket()) {
             plain.setSoTimeout(timeoutMs);
+            plain.setTcpNoDelay(true);
             plain.connect(new InetSocketAddress(host, port), timeoutMs);
-            try (Socket socket = tls.isPresent() ? withTls(plain, host, tls.get()) : plain) {
+            try (Socket socket = tls.isPresent() ? withTls(plain, host, tls.get(), contexts) : plain) {
                 socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
                 return new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), StandardCharsets.US_ASCII);
             }
         }
     }
 
-    private static Socket withTls(Socket plain, String host, ZkSecurity security) throws IOException {
+    private static Socket withTls(Socket plain, String host, ZkSecurity security, TlsContexts contexts)
+            throws IOException {
         ClientConfig config = new ClientConfig(security);
-        SSLSocket socket = (SSLSocket)
-                ClientConfig.tlsContext(security).getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+        SSLSocket socket =
+                (SSLSocket) contexts.of(security).getSocketFactory().createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         if (config.getBoolean(ZkTls.VERIFY_HOST_PROPERTY)) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");

@@ -3,6 +3,7 @@ package io.regent.controller.zk.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -43,6 +44,18 @@ class ServerEvidenceTest {
     @Test
     void aSessionStaysWhileTheWholeEnsembleWaitsForItsDisks() {
         assertStays(MANY_TICKS, Map.of(OWN, 5L, OTHER, 5L));
+    }
+
+    @Test
+    void aServerThatKeepsRespondingIsQueriedLessAndLessOften() {
+        List<Integer> queried = new ArrayList<>();
+        for (int tick = 1; tick <= MANY_TICKS; tick++) {
+            if (evidence.tick(true).contains(OWN)) {
+                queried.add(tick);
+                evidence.responded(OWN, OptionalLong.empty());
+            }
+        }
+        assertThat(queried).containsExactly(2, 5, 9, 15, 25);
     }
 
     @Test

@@ -121,6 +121,18 @@ final class LogContest {
                 .isPresent();
     }
 
+    /** Whether only a missing right hides that the challenger's log may contain the other one, and more. */
+    boolean mayHaveMore(int challenger, int other) {
+        if (hasTimedOut(challenger) || hasTimedOut(other)) {
+            return false;
+        }
+        LogEnd longer = end(challenger);
+        LogEnd shorter = end(other);
+        boolean lacksEpochs =
+                longer.epoch() == LogEnd.EPOCH_NOT_REPORTED || shorter.epoch() == LogEnd.EPOCH_NOT_REPORTED;
+        return longer.equals(LogEnd.DENIED) || (lacksEpochs && longer.offset() > shorter.offset());
+    }
+
     private LogEnd end(int brokerId) {
         return response(wholeLogOf(brokerId));
     }

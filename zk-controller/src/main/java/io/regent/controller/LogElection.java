@@ -22,10 +22,11 @@ import java.util.Optional;
  *       unclean elections are allowed, any live replica will do.
  *   <li>It waits for the other replicas, which may have what a crash has taken from those members. Only this wait ends by a timer, since
  *       Kafka would have elected by now.
- *   <li>The first live member leads, unless {@link LogContest} shows that another log contains all of its log and more.
+ *   <li>The first live member leads, unless {@link LogContest} shows that another log contains all of its log and more. If a missing
+ *       right hides that, and Kafka may elect another replica, the election waits.
  * </ol>
  *
- * <p>An operator's request for an unclean election skips the three waits.
+ * <p>An operator's request for an unclean election skips all waits.
  */
 final class LogElection {
 
@@ -86,6 +87,10 @@ final class LogElection {
         } else if (!ordered && !overdue.isEmpty()) {
             builder.continueComparison(partition, contest.comparison());
             warnOfWait("broker " + overdue.get(0) + " responds");
+        } else if (!ordered && cannotChoose(contest, winner.get())) {
+            builder.continueComparison(partition, contest.comparison());
+            warnOfWait("the logs of the brokers " + members.union(kafkaMembers)
+                    + " can be compared. Grant this node DESCRIBE and READ on the topic, and then restart it");
         } else {
             warnOfUnseen(winner.get(), absent.union(live.filter(contest::hasTimedOut)));
             elect(winner.get(), !state.isr().contains(incumbents.get(0)));
@@ -115,6 +120,15 @@ final class LogElection {
             return Replicas.of(winner);
         }
         return kafkaMembers.stream().allMatch(contest::hasTimedOut) ? kafkaMembers : Replicas.NONE;
+    }
+
+    /**
+     * Whether a missing right hides which choice loses records. The winner may have lost its tail, and a replica that Kafka may elect in
+     * its place may lack what the winner has acknowledged.
+     */
+    private boolean cannotChoose(LogContest contest, int winner) {
+        Replicas rivals = kafkaIsr.contains(winner) ? kafkaMembers.without(members) : kafkaMembers;
+        return members.contains(winner) && rivals.stream().anyMatch(rival -> contest.mayHaveMore(rival, winner));
     }
 
     /** What the first two stages wait for; empty if they are passed. */

@@ -337,7 +337,7 @@ final class Scenario {
         };
     }
 
-    /** {@code log-ends 2 orders-0=3:100} has the epoch and the offset. It responds to the broker's last query, or its {@code first}. */
+    /** {@code log-ends 2 orders-0=3:100} has the epoch and the offset, or {@code denied}. It responds to the broker's last query, or its {@code first}. */
     private Event logEnds(Words words) {
         int brokerId = Integer.parseInt(words.second());
         List<BrokerQuery.LogEnds> sent = outstanding.queries().stream()
@@ -349,7 +349,11 @@ final class Scenario {
         SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
         words.others().forEach((partition, end) -> {
             String[] parts = end.split(":", 2);
-            ends.put(Words.partition(partition), new LogEnd(Integer.parseInt(parts[0]), Long.parseLong(parts[1])));
+            ends.put(
+                    Words.partition(partition),
+                    end.equals("denied")
+                            ? LogEnd.DENIED
+                            : new LogEnd(Integer.parseInt(parts[0]), Long.parseLong(parts[1])));
         });
         return new Event.LogEndsReceived(brokerId, query.brokerEpoch(), query.number(), ends);
     }

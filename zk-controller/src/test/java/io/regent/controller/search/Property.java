@@ -32,7 +32,7 @@ enum Property {
             return (now.regent().lost() & now.regent().acknowledged()) != 0
                     && !now.kafka().canLose()
                     && !(now.regent().controller().isKafkas() && now.shadow().canLose())
-                    && !isDamagedUnseen(now.regent());
+                    && !hasRejoinedOnlyInKafka(now);
         }
     },
 
@@ -76,9 +76,18 @@ enum Property {
         return violation;
     }
 
-    /** Without rights to compare logs, the last leader wins among the members of the ISR. Kafka does the same if they start together. */
-    private static boolean isDamagedUnseen(Cluster regent) {
-        return regent.setup().variant() == Setup.Variant.NO_RIGHTS && regent.mayHaveLost();
+    /**
+     * Whether a returning follower still has to truncate a record that Kafka's run has never accepted. The model's Kafka has it back in the
+     * ISR at once, whereas a real leader can die before the first fetch. Only a comparison of logs saves the records then.
+     */
+    private static boolean hasRejoinedOnlyInKafka(Trial now) {
+        Cluster regent = now.regent();
+        return regent.setup().variant() == Setup.Variant.NO_RIGHTS
+                && regent.replicaNodes().stream()
+                        .filter(node -> (now.returned() & (1 << node.id)) != 0
+                                && !regent.state().isr().contains(node.id))
+                        .anyMatch(node -> now.kafka().clusters().stream()
+                                .allMatch(kafka -> (node.log & ~kafka.node(node.id).log) != 0));
     }
 
     /**
@@ -97,6 +106,7 @@ enum Property {
         boolean isPassedOver = (now.passedOver() & (1 << kafkasLeader.id)) != 0;
         Optional<RegentTerm> term = regent.controller().term();
         return (isPassedOver
+                        || term.filter(Property::refusesWithoutRights).isPresent()
                         || awaitsStoppedLeader(regent)
                         || awaitsBrokerBehindCut(regent)
                         || awaitsRelapsedBroker(now, regent))
@@ -145,6 +155,11 @@ enum Property {
                 .filter(term -> term.image().claims(RegentTerm.PARTITION).kafkaIsr(regent.state()).stream()
                         .anyMatch(id -> regent.node(id).isCut))
                 .isPresent();
+    }
+
+    /** A controller that may not compare logs refuses an election that could lose records, and names the right. */
+    private static boolean refusesWithoutRights(RegentTerm term) {
+        return term.warning().contains("Grant this node DESCRIBE and READ");
     }
 
     private static boolean hasDoubtfulReplica(Cluster regent) {

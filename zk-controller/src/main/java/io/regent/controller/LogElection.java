@@ -77,7 +77,9 @@ final class LogElection {
         Replicas overdue = winner.map(best -> overdue(contest, best)).orElse(Replicas.NONE);
 
         if (!absent.isEmpty() && !ordered && !builder.edit().ticks().hasExpired(begun.sinceTick())) {
-            winner.ifPresent(best -> addToIsr(live.filter(id -> contest.haveSameLog(id, best))));
+            // A winner from outside the ISR may have diverged. As a member it would keep a complete log out.
+            winner.filter(incumbents::contains)
+                    .ifPresent(best -> addToIsr(live.filter(id -> contest.haveSameLog(id, best))));
             builder.continueComparison(partition, contest.comparison());
             builder.warnOfPartition("Partition " + partition + " has no leader until the replicas " + absent
                     + " are back, or for " + settings.recoveryTimeoutMs() + " ms at most. Brokers " + members

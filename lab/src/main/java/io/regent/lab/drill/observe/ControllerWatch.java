@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.KeeperException;
@@ -35,8 +36,8 @@ public final class ControllerWatch implements AutoCloseable {
         void elected(ActiveController controller, long nanos);
     }
 
-    /** One instance, so that setting the watch twice in a session does not duplicate events. */
-    private final Watcher watcher = this::changed;
+    /** One instance for each client, so that setting the watch twice in a session does not duplicate events. */
+    private volatile Watcher watcher;
 
     private final String connectString;
     private final ZkSecurity security;
@@ -55,8 +56,19 @@ public final class ControllerWatch implements AutoCloseable {
     }
 
     private void connect() {
-        view = ZooKeeperView.connect(connectString, CONNECT_TIMEOUT_MS, security);
+        open(connectString);
         arm(EventType.None);
+    }
+
+    private void open(String servers) {
+        ZooKeeperView opened = ZooKeeperView.connect(servers, CONNECT_TIMEOUT_MS, security);
+        view = opened;
+        // A replaced client may still deliver events while it closes.
+        watcher = event -> {
+            if (opened.equals(view)) {
+                changed(event);
+            }
+        };
     }
 
     /**
@@ -67,14 +79,18 @@ public final class ControllerWatch implements AutoCloseable {
      */
     public void moveTo(String servers) {
         ZooKeeperView old = view;
-        view = ZooKeeperView.connect(servers, CONNECT_TIMEOUT_MS, security);
+        open(servers);
         // Closing a session waits for its server.
         Thread.ofPlatform().daemon().name("session-closer").start(old::close);
-        Stat stat = ZooKeeperView.call("read " + PATH, () -> view.client().exists(PATH, watcher));
-        if (stat != null) {
-            readController(
-                    System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - stat.getCtime()));
-        }
+        arm(EventType.None);
+        readController(this::createdNanos);
+    }
+
+    /** When the current {@code /controller} was created; now, if there is none. */
+    private long createdNanos() {
+        Stat stat = ZooKeeperView.call("read " + PATH, () -> view.client().exists(PATH, false));
+        long ageMs = stat == null ? 0 : System.currentTimeMillis() - stat.getCtime();
+        return System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs);
     }
 
     /** Returns when the ensemble has logged and committed a transaction, which changes no znode. */
@@ -136,13 +152,18 @@ public final class ControllerWatch implements AutoCloseable {
     }
 
     private void readController(long nanos) {
+        readController(() -> nanos);
+    }
+
+    /** @param nanos is asked after the controller was read, so that it cannot return the time of an earlier term */
+    private void readController(LongSupplier nanos) {
         try {
             reader.execute(() -> {
                 try {
                     ActiveController controller = view.controller();
                     Listener current = listener;
                     if (controller.exists() && current != null) {
-                        current.elected(controller, nanos);
+                        current.elected(controller, nanos.getAsLong());
                     }
                 } catch (CommandFailure e) {
                     // The next change brings another read, and the drill has a timeout of its own.

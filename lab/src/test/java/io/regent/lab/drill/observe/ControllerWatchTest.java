@@ -3,6 +3,7 @@ package io.regent.lab.drill.observe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.ActiveController;
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.controller.zk.client.ZkSecurity;
 import java.io.File;
 import java.net.InetAddress;
@@ -23,6 +24,15 @@ class ControllerWatchTest {
     private static final int ANY_NUMBER_OF_CLIENTS = 0;
 
     private final CompletableFuture<ActiveController> elected = new CompletableFuture<>();
+    private final ControllerWatch.Listener listener = new ControllerWatch.Listener() {
+        @Override
+        public void gone(long nanos) {}
+
+        @Override
+        public void elected(ActiveController controller, long nanos) {
+            elected.complete(controller);
+        }
+    };
     private ServerCnxnFactory server;
 
     @BeforeEach
@@ -40,15 +50,7 @@ class ControllerWatchTest {
     @Test
     void seesElectionsAgainAfterItsSessionHasExpired() throws Exception {
         try (ControllerWatch watch = new ControllerWatch("127.0.0.1:" + server.getLocalPort(), ZkSecurity.NONE)) {
-            watch.listen(new ControllerWatch.Listener() {
-                @Override
-                public void gone(long nanos) {}
-
-                @Override
-                public void elected(ActiveController controller, long nanos) {
-                    elected.complete(controller);
-                }
-            });
+            watch.listen(listener);
             watch.curator().getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
 
             assertThat(watch.controller().exists()).isFalse();
@@ -56,6 +58,22 @@ class ControllerWatchTest {
             watch.curator().create().withMode(CreateMode.EPHEMERAL).forPath("/controller", znode);
 
             assertThat(elected.get(30, TimeUnit.SECONDS).brokerId()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void reportsTheControllerThatItFindsAfterAMove() throws Exception {
+        String address = "127.0.0.1:" + server.getLocalPort();
+        try (ZooKeeperView broker = ZooKeeperView.connect(address, 30_000, ZkSecurity.NONE)) {
+            byte[] znode = "{\"version\":1,\"brokerid\":2,\"timestamp\":\"0\"}".getBytes(StandardCharsets.UTF_8);
+            broker.curator().create().forPath("/controller", znode);
+        }
+        try (ControllerWatch watch = new ControllerWatch(address, ZkSecurity.NONE)) {
+            watch.listen(listener);
+
+            watch.moveTo(address);
+
+            assertThat(elected.get(30, TimeUnit.SECONDS).brokerId()).isEqualTo(2);
         }
     }
 }

@@ -40,6 +40,9 @@ final class ServerMonitor implements Runnable {
 
     private static final long TLS_QUERIES_WINDOW_MS = 60_000;
 
+    /** A longer wait is examined despite that limit, since a host may fail just after a busy period. */
+    private static final int LONG_WAIT_TICKS = 10;
+
     /** A move during a write costs the controller its term. Beyond this limit, only the client's own timeouts end a connection. */
     private static final int MAX_MOVES = 3;
 
@@ -58,6 +61,7 @@ final class ServerMonitor implements Runnable {
 
     private ServerEvidence evidence;
     private Optional<Connection> previous = Optional.empty();
+    private long waitedTicks;
     private long lastLeft;
     private long heartbeats;
     private boolean heartbeatInFlight;
@@ -96,7 +100,7 @@ final class ServerMonitor implements Runnable {
             endWait();
         }
         if (!established || heartbeatInFlight) {
-            boolean mayQuery = tlsQueries.waitMs(Time.SYSTEM.hiResClockMs()) == 0;
+            boolean mayQuery = ++waitedTicks > LONG_WAIT_TICKS || tlsQueries.waitMs(Time.SYSTEM.hiResClockMs()) == 0;
             evidence.tick(stalled && mayQuery).forEach(this::query);
             servers.skip(evidence.silent());
             current.ifPresent(this::leaveIfFailed);
@@ -106,6 +110,7 @@ final class ServerMonitor implements Runnable {
     }
 
     private void endWait() {
+        waitedTicks = 0;
         evidence = new ServerEvidence(servers.all());
         servers.skip(evidence.silent());
     }
@@ -163,7 +168,9 @@ final class ServerMonitor implements Runnable {
     private void leaveIfFailed(Connection connection) {
         InetSocketAddress server = connection.server();
         Optional<String> reason = evidence.reasonToLeave(server);
-        if (reason.isPresent() && connection.number() != lastLeft && moves.tryAcquire(Time.SYSTEM.hiResClockMs())) {
+        if (reason.isPresent()
+                && connection.number() != lastLeft
+                && (!connection.established() || moves.tryAcquire(Time.SYSTEM.hiResClockMs()))) {
             LOG.warn(
                     "ZooKeeper server {}:{} {}; moving session 0x{} to another server",
                     server.getHostString(),

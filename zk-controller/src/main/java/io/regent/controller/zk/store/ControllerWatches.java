@@ -301,6 +301,16 @@ final class ControllerWatches {
                 .map(znode -> new TermZnodes(znode, epoch.last().orElseThrow()));
     }
 
+    /** Whether {@link #termOf} waits for a read. */
+    boolean isReadingTerm() {
+        return !controller.isCurrent() || !epoch.isCurrent();
+    }
+
+    /** The zxid that created {@code /controller}, as last read. It differs from term to term. */
+    Optional<Long> controllerCreation() {
+        return controller.last().map(Znode::czxid);
+    }
+
     /** The end of a deregistered broker's session changes nothing under {@code /brokers/ids}. */
     private void marksRead(List<String> names) {
         if (!brokers.isCurrent() || !brokers.last().deregistered().isEmpty()) {

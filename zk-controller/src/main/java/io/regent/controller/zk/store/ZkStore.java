@@ -22,6 +22,7 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.TopicZnode;
@@ -248,23 +249,28 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     @Override
     public void removeDeadController(int controllerId) {
-        session.thread()
-                .execute(() -> watches.termOf(controllerId)
-                        .ifPresent(seen -> removeController(seen.epoch().version())));
+        session.thread().execute(() -> removeController(controllerId, watches.controllerCreation()));
     }
 
-    /** Repeats the removal if its outcome is unknown, since the dead controller's host may have taken a ZooKeeper server with it. */
+    /** @param creation identifies the dead controller's term, so that a repetition never ends a later one */
+    private void removeController(int controllerId, Optional<Long> creation) {
+        if (closed || !watches.controllerCreation().equals(creation)) {
+            return;
+        }
+        if (watches.isReadingTerm()) {
+            Retry.schedule(session, () -> removeController(controllerId, creation));
+        } else {
+            watches.termOf(controllerId)
+                    .ifPresent(seen -> removeController(seen.epoch().version()));
+        }
+    }
+
     private void removeController(int epochVersion) {
-        List<Op> removal = guarded(epochVersion, List.of(Op.delete(ControllerZnode.PATH, -1)));
-        session.handle()
-                .filter(handle -> !closed)
-                .ifPresent(handle -> Calls.then(handle.multi(removal), removed -> {}, failure -> {
-                    if (failure.outcomeUnknown()) {
-                        Retry.schedule(session, () -> removeController(epochVersion));
-                    } else {
-                        logNotRemoved(ControllerZnode.PATH, failure);
-                    }
-                }));
+        if (!closed) {
+            remove(
+                    guarded(epochVersion, List.of(Op.delete(ControllerZnode.PATH, -1))),
+                    repeating(ControllerZnode.PATH, () -> removeController(epochVersion)));
+        }
     }
 
     @Override
@@ -273,15 +279,25 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             if (!isActive(term)) {
                 return;
             }
+            Consumer<ZkFailure> onFailure =
+                    repeating(BrokerZnode.path(brokerId), () -> deregisterDeadBroker(term, brokerId, brokerEpoch));
             session.handle()
                     .ifPresent(handle -> Calls.then(
                             RegistrationMarks.removal(handle, brokerId, brokerEpoch),
-                            removal -> removal.ifPresent(ops -> remove(guarded(term.epochVersion(), ops))),
-                            failure -> LOG.info(
-                                    "Cannot read the registration of dead broker {}; it stays until its session expires: {}",
-                                    brokerId,
-                                    failure.getMessage())));
+                            removal -> removal.ifPresent(ops -> remove(guarded(term.epochVersion(), ops), onFailure)),
+                            onFailure));
         });
+    }
+
+    /** Repeats a removal whose outcome is unknown, since a dead node's host may have taken a ZooKeeper server with it. */
+    private Consumer<ZkFailure> repeating(String znode, Runnable removal) {
+        return failure -> {
+            if (failure.outcomeUnknown()) {
+                Retry.schedule(session, removal);
+            } else {
+                logNotRemoved(znode, failure);
+            }
+        };
     }
 
     @Override
@@ -306,12 +322,15 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     /** Removes znodes of a dead node. The watches report the effect. If it fails, the znodes are removed when that node's session expires. */
     private void remove(List<Op> guarded) {
-        String path = guarded.get(guarded.size() - 1).getPath();
+        remove(guarded, failure -> logNotRemoved(guarded.getLast().getPath(), failure));
+    }
+
+    private void remove(List<Op> guarded, Consumer<ZkFailure> onFailure) {
         session.handle()
                 .ifPresent(handle -> Calls.then(
                         handle.multi(guarded),
-                        removed -> LOG.debug("Removed {}", path),
-                        failure -> logNotRemoved(path, failure)));
+                        removed -> LOG.debug("Removed {}", guarded.getLast().getPath()),
+                        onFailure));
     }
 
     private static void logNotRemoved(String path, ZkFailure failure) {

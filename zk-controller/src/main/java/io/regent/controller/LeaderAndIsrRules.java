@@ -127,9 +127,6 @@ final class LeaderAndIsrRules {
         }
         if (hasLeftKafkaIsr(leader)) {
             kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));
-        } else if (!claims.kafkaIsr(state).contains(leader)) {
-            // Under Kafka one of these replicas would lead, so they keep their claims even after a crash.
-            kafkaIsr = kafkaIsr.union(claims.kafkaIsr(state).filter(id -> replicas.contains(id) && isOnline(id)));
         }
         if (leader != state.leader()) {
             return new Outcome(leader, isr, kafkaIsr, state.hasLeader() ? Reason.LEADER_GONE : Reason.LEADER_BACK);

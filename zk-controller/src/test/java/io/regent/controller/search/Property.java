@@ -32,7 +32,7 @@ enum Property {
             return (now.regent().lost() & now.regent().acknowledged()) != 0
                     && !now.kafka().canLose()
                     && !(now.regent().controller().isKafkas() && now.shadow().canLose())
-                    && !hasRejoinedOnlyInKafka(now);
+                    && !isDamagedUnseen(now.regent());
         }
     },
 
@@ -77,17 +77,17 @@ enum Property {
     }
 
     /**
-     * Whether a returning follower still has to truncate a record that Kafka's run has never accepted. The model's Kafka has it back in the
-     * ISR at once, whereas a real leader can die before the first fetch. Only a comparison of logs saves the records then.
+     * Without the right to compare logs, the last ISR wins as in Kafka, where it may be on another broker. That never excuses passing
+     * over a running replica that has a claim.
      */
-    private static boolean hasRejoinedOnlyInKafka(Trial now) {
-        Cluster regent = now.regent();
+    private static boolean isDamagedUnseen(Cluster regent) {
         return regent.setup().variant() == Setup.Variant.NO_RIGHTS
-                && regent.replicaNodes().stream()
-                        .filter(node -> (now.returned() & (1 << node.id)) != 0
-                                && !regent.state().isr().contains(node.id))
-                        .anyMatch(node -> now.kafka().clusters().stream()
-                                .allMatch(kafka -> (node.log & ~kafka.node(node.id).log) != 0));
+                && regent.mayHaveLost()
+                && regent.controller().term().stream()
+                        .map(term -> term.image().claims(RegentTerm.PARTITION).kafkaIsr(regent.state()))
+                        .flatMapToInt(
+                                kafkaIsr -> kafkaIsr.without(regent.state().isr()).stream())
+                        .noneMatch(id -> regent.node(id).runs());
     }
 
     /**

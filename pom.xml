@@ -80,8 +80,8 @@
     <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.tuning>
     <!-- How many JVMs run the tests of a module side by side. Tests that talk to ZooKeeper mostly wait for it. -->
     <test.forks>4</test.forks>
-    <!-- The time limits end a test that hangs. -->
-    <test.jvm.args>-Dregent.no.warm.up=true -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
+    <!-- The time limits end a test that hangs. No test stops the machine, so ZooKeeper need not wait for its disk. -->
+    <test.jvm.args>-Dregent.no.warm.up=true -Dzookeeper.forceSync=no -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
     <!-- The level of tests that runs, as an expression of tags. Each test is in exactly one level: docs/development/testing.md. -->
     <test.level>!thorough &amp; !long</test.level>
     <it.level>${test.level}</it.level>

@@ -48,6 +48,10 @@ final class KafkaArchive {
         try (ItCluster cluster = ItCluster.startZooKeeperFor(1, Map.of(), launcher)) {
             cluster.startBroker(1);
             cluster.awaitServing(1);
+            // The first write creates the topic, so that the archive also has the classes of logs and requests.
+            try (AckedLoad load = new AckedLoad(cluster.bootstrap(), "recorded")) {
+                load.awaitMore(1);
+            }
             cluster.shutDown(1);
         }
         Files.move(recorded, FILE, StandardCopyOption.ATOMIC_MOVE);

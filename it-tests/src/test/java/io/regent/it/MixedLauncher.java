@@ -25,6 +25,7 @@ final class MixedLauncher implements NodeLauncher {
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:ArchiveRelocationMode=0",
             "-XX:-BytecodeVerificationRemote");
 
     private final NodeLauncher regent = new RegentLauncher();

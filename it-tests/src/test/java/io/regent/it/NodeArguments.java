@@ -33,8 +33,12 @@ final class NodeArguments {
                 "-Dfile.encoding=UTF-8 --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Xlog:cds*=off"
                         // No test measures a takeover, and the warm-up takes a second of each start.
                         + " -Dregent.no.warm.up=true"
+                        // Tests kill processes and not the machine, so ZooKeeper need not wait for its disk.
+                        + " -Dzookeeper.forceSync=no"
+                        // At a random address, each JVM would first rewrite its archive.
+                        + " -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
                         // The classes of an archive are verified once, when it is recorded.
-                        + (USES_ARCHIVES ? "" : " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"));
+                        + (USES_ARCHIVES ? "" : " -XX:-BytecodeVerificationRemote"));
         // The JVM archives classes of jars only. An IDE may run the tests on directories of classes.
         if (Main.class
                 .getProtectionDomain()

@@ -113,6 +113,17 @@ class CommitsTest {
     }
 
     @Test
+    void preferredLeadersReturnInPortions() {
+        Replicas replicas = Replicas.of(1, 2, 3);
+        ClusterImage image = ClusterImage.of(BROKERS, List.of(topic("orders", 62, replicas, 2)), Set.of());
+
+        List<Commit> rebalance = commits(controller.step(image, new Event.RebalanceDue()));
+
+        assertThat(rebalance).filteredOn(Commit::endsPortion).hasSize(7);
+        assertThat(rebalance).flatMap(Commit::writes).hasSize(62);
+    }
+
+    @Test
     void aLargeTopicIsWrittenBeforeItsPartitions() {
         NewTopic topic = new NewTopic(
                 "wide", 9000, (short) 3, new TreeMap<>(), Map.of(), Outcome.OK, new RandomValues(new TopicId(1, 1), 5));
@@ -282,10 +293,14 @@ class CommitsTest {
     }
 
     private static TopicImage topic(String name, int partitions, Replicas replicas) {
+        return topic(name, partitions, replicas, replicas.get(0));
+    }
+
+    private static TopicImage topic(String name, int partitions, Replicas replicas, int leader) {
         Assignment[] assignments = new Assignment[partitions];
         PartitionState[] states = new PartitionState[partitions];
         Arrays.fill(assignments, Assignment.of(replicas));
-        Arrays.fill(states, new PartitionState(replicas.get(0), 0, replicas, LeaderRecovery.RECOVERED, 6, 0));
+        Arrays.fill(states, new PartitionState(leader, 0, replicas, LeaderRecovery.RECOVERED, 6, 0));
         return TopicImage.of(name, new TopicId(5, 5), Map.of(), 0, assignments, states);
     }
 

@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 public final class Commits implements Iterator<Commit> {
 
     /**
-     * A controlled shutdown changes its partitions in about this many portions. A partition accepts no writes until all its
+     * A handover changes its partitions in about this many portions. A partition accepts no writes until all its
      * replicas have their new roles, which takes longer when more partitions change with it.
      */
-    private static final int SHUTDOWN_PORTIONS = 8;
+    private static final int HANDOVER_PORTIONS = 8;
 
     /** With fewer partitions, the overhead of a request exceeds the work that it carries. */
     private static final int SMALLEST_PORTION = 8;
@@ -70,8 +70,8 @@ public final class Commits implements Iterator<Commit> {
         this.touched = delta.partitions();
         this.claims = new ClaimWrites(delta);
         Set<Integer> restarted = decision.followUps().restarted();
-        this.portion = decision.response().orElse(null) instanceof ControllerResponse.ShutdownProgress
-                ? Math.max(SMALLEST_PORTION, Math.ceilDiv(touched.size(), SHUTDOWN_PORTIONS))
+        this.portion = isHandover(decision)
+                ? Math.max(SMALLEST_PORTION, Math.ceilDiv(touched.size(), HANDOVER_PORTIONS))
                 : Integer.MAX_VALUE;
         this.parts = Stream.of(
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
@@ -97,6 +97,14 @@ public final class Commits implements Iterator<Commit> {
                                         add(new Commit(List.of(write), notifications.none(), false, false, true))))
                 .flatMap(each -> each)
                 .iterator();
+    }
+
+    /** Whether the decision only replaces leaders that serve until then: in a controlled shutdown, or by preferred replicas. */
+    private static boolean isHandover(Decision decision) {
+        boolean electsPreferred = !decision.changes().isEmpty()
+                && decision.changes().stream().allMatch(change -> change.reason() == Reason.PREFERRED);
+        return (electsPreferred && !decision.beginsTerm())
+                || decision.response().orElse(null) instanceof ControllerResponse.ShutdownProgress;
     }
 
     @Override

@@ -15,8 +15,11 @@ import java.util.function.IntSupplier;
  */
 public final class JitWarmUp implements AutoCloseable {
 
-    /** HotSpot's first compiler takes a method when it has been called 200 times; most are called once a partition. */
-    private static final int SMALL_RUNS = 220;
+    /**
+     * HotSpot's first compiler takes a method after about 200 calls. Each run makes several decisions and requests, so this many
+     * compile their code. More would only compete with a failover that follows the start closely.
+     */
+    private static final int SMALL_RUNS = 80;
 
     private static final SimulatedTakeover.Cluster SMALL = new SimulatedTakeover.Cluster(3, 2, 30);
 
@@ -34,7 +37,7 @@ public final class JitWarmUp implements AutoCloseable {
     private static final int LARGE_BROKERS = 5;
 
     /** A broker that has just started joins its ISRs, and writes wait for its first fetches. */
-    private static final long START_DELAY_MS = 1_000;
+    private static final long START_DELAY_MS = 500;
 
     private static final long POLL_MS = 200;
 

@@ -73,7 +73,10 @@ final class SimulatedBroker {
 
     private void response(Outbox.Batch batch, ApiKeys key, ApiMessage response, short version) {
         ByteBuffer bytes = MessageUtil.toByteBuffer(response, version);
-        handler.take(batch, BrokerResponse.of(key, version, bytes));
+        BrokerResponse read = BrokerResponse.of(key, version, bytes);
+        if (read.controlError() == Errors.NONE) {
+            handler.take(batch, read);
+        }
     }
 
     private static LeaderAndIsrResponseData accepted(Outbox.Batch.LeaderAndIsr batch) {

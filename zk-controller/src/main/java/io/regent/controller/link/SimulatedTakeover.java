@@ -14,6 +14,7 @@ import io.regent.controller.event.ControllerRequests.PartitionChange;
 import io.regent.controller.event.ControllerRequests.TopicRef;
 import io.regent.controller.event.Event;
 import io.regent.controller.event.Outcome;
+import io.regent.controller.event.StoredHistory;
 import io.regent.controller.port.LinkEvent;
 import io.regent.controller.transport.Body;
 import io.regent.controller.transport.LinkSettings;
@@ -21,8 +22,11 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
@@ -35,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -92,7 +97,8 @@ public final class SimulatedTakeover {
 
         private static BrokerRegistration broker(int id, long epoch, String listener) {
             Endpoint at = new Endpoint(listener, SecurityProtocol.PLAINTEXT.name, "127.0.0.1", PORT + id);
-            return new BrokerRegistration(id, epoch, List.of(at), Optional.empty(), -1, Map.of(), 0, 5);
+            return new BrokerRegistration(id, epoch, List.of(at), Optional.empty(), -1, Map.of(), 0, 5)
+                    .withMark(new RegistrationMark(RegistrationMark.UNCLEAN));
         }
 
         private TopicImage topic(int number) {
@@ -121,7 +127,11 @@ public final class SimulatedTakeover {
         }
     }
 
-    /** Runs the simulation once, and passes each request for a broker to {@code onRequest}. */
+    /**
+     * Runs the simulation once, and passes each request for a broker to {@code onRequest}.
+     *
+     * @param epoch if it is even, dead brokers are suspected before their sessions end
+     */
     public void run(Cluster cluster, int epoch, Consumer<Body> onRequest) {
         new Run(cluster, epoch, onRequest).run();
     }
@@ -154,14 +164,35 @@ public final class SimulatedTakeover {
         void run() {
             ClusterImage found = cluster.image(link.listenerName());
             found.brokers().values().forEach(this::addBroker);
-            process(new Event.ClusterLoaded(found, new TreeMap<>()));
+            process(isSuspicion() ? withSuspectedController(found) : new Event.ClusterLoaded(found, new TreeMap<>()));
             int victim = cluster.brokers() - 1;
             brokers.removeIf(broker -> broker.registration().id() == victim);
+            if (isSuspicion()) {
+                process(new Event.BrokersObserved(live(), Set.of(victim, cluster.brokers()), List.of(), Set.of()));
+            }
             observeBrokers();
             startBroker(victim);
             rejoinIsr(victim);
             startBroker(cluster.brokers() + 1);
             createTopic();
+        }
+
+        private boolean isSuspicion() {
+            return epoch % 2 == 0;
+        }
+
+        /** The dead controller is still registered, and its term has stored what it knew of the brokers. */
+        private Event withSuspectedController(ClusterImage found) {
+            BrokerRegistration dead = Cluster.broker(cluster.brokers(), cluster.brokers(), link.listenerName());
+            SortedMap<Integer, KnownBrokers.Entry> known = new TreeMap<>();
+            for (int id = 1; id <= cluster.brokers(); id++) {
+                known.put(id, new KnownBrokers.Entry(id, 1));
+            }
+            return new Event.ClusterLoaded(
+                    found.edit().setSuspected(Set.of(dead.id()), List.of(dead)).image(),
+                    new TreeMap<>(),
+                    new StoredHistory(new KnownBrokers(epoch - 1, 0, known), new TreeMap<>(), Operations.NONE, true),
+                    Optional.empty());
         }
 
         private void addBroker(BrokerRegistration broker) {
@@ -174,8 +205,11 @@ public final class SimulatedTakeover {
         }
 
         private void observeBrokers() {
-            process(new Event.BrokersObserved(
-                    brokers.stream().map(SimulatedBroker::registration).toList()));
+            process(new Event.BrokersObserved(live()));
+        }
+
+        private List<BrokerRegistration> live() {
+            return brokers.stream().map(SimulatedBroker::registration).toList();
         }
 
         /** Has the leader of one partition add the broker to the ISR again. */

@@ -2,6 +2,7 @@ package io.regent.controller.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.decision.Write;
 import io.regent.controller.transport.Body;
@@ -48,6 +49,17 @@ class SimulatedTakeoverTest {
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .toList();
+    }
+
+    @Test
+    void aSuspectedControllerKeepsOnlyThePartitionsThatNoOtherReplicaCanLead() {
+        simulation().run(CLUSTER, 8, sent::add);
+
+        assertThat(sent(UpdateMetadataRequest.class))
+                .flatMap(request -> Lists.newArrayList(request.partitionStates()))
+                .filteredOn(state -> state.leader() == DEAD)
+                .isNotEmpty()
+                .allSatisfy(state -> assertThat(state.isr()).containsExactly(DEAD));
     }
 
     @Test

@@ -29,8 +29,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class TopicConfigFeed implements EntityConfigCache.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(TopicConfigFeed.class);
-    /** How long creating a log may block on ZooKeeper. The controller's next request, which may be a failover, waits as long. */
-    private static final long READ_WAIT_MS = 200;
+    /**
+     * How long creating a log may block on a slow ZooKeeper. Afterwards the log rejects writes, which a producer without retries
+     * loses. The controller's next request may be a failover, so the wait ends as soon as the session gives up its server.
+     */
+    private static final long READ_WAIT_MS = 2_000;
+
+    private static final long CONNECTION_CHECK_MS = 10;
 
     /** How long the result of a read is reused: a request of the controller lists all partitions of a topic in a row. */
     private static final long MEMO_MS = 1_000;
@@ -96,8 +101,10 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         Read read = lastRead.filter(last -> last.isReusableFor(topic))
                 .orElseGet(() -> new Read(topic, System.nanoTime(), read(topic)));
         lastRead = Optional.of(read);
-        if (connected.getAsBoolean() && overdue.isDone()) {
-            awaitBriefly(read);
+        if (overdue.isDone() && !read.config.isDone()) {
+            awaitWhileConnected(read);
+            // The reuse counts from here, or a slow read would be repeated for each partition.
+            lastRead = Optional.of(new Read(topic, System.nanoTime(), read.config));
         }
         if (!read.config.isDone()) {
             return new NewLogOverrides(untilKnown(topic), read.config.thenRunAsync(() -> applyLate(read), executor));
@@ -132,13 +139,17 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         });
     }
 
-    private void awaitBriefly(Read read) {
-        try {
-            read.config.get(READ_WAIT_MS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            overdue = read.config;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void awaitWhileConnected(Read read) {
+        for (long waitedMs = 0; waitedMs < READ_WAIT_MS && connected.getAsBoolean(); waitedMs += CONNECTION_CHECK_MS) {
+            try {
+                read.config.get(CONNECTION_CHECK_MS, TimeUnit.MILLISECONDS);
+                return;
+            } catch (ExecutionException | TimeoutException e) {
+                overdue = read.config;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
         }
     }
 

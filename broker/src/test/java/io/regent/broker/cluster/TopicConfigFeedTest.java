@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.KafkaScheduler;
@@ -37,6 +39,7 @@ class TopicConfigFeedTest {
     private final KafkaScheduler scheduler = new KafkaScheduler(1);
     private final TopicTraffic traffic = new TopicTraffic();
     private CompletableFuture<Map<String, VersionedConfig>> answer = new CompletableFuture<>();
+    private BooleanSupplier connected = () -> true;
     private LogManager logs;
     private TopicConfigFeed feed;
 
@@ -58,7 +61,7 @@ class TopicConfigFeedTest {
         BrokerConfig config =
                 BrokerConfig.fromMap(Map.of("zookeeper.connect", "127.0.0.1:2181", "log.dirs", dir.toString()));
         logs = new LogManager(LogManagerSettings.from(config), Time.SYSTEM, scheduler, traffic);
-        feed = new TopicConfigFeed(reader, reader, Runnable::run, () -> true, logs);
+        feed = new TopicConfigFeed(reader, reader, Runnable::run, () -> connected.getAsBoolean(), logs);
     }
 
     @AfterEach
@@ -71,6 +74,7 @@ class TopicConfigFeedTest {
     @Test
     void aLogThatIsCreatedWithoutZooKeeperIsProvisionalUntilItHasItsOverrides() {
         TopicPartition partition = new TopicPartition("orders", 0);
+        connected = () -> false;
         logs.setTopicOverrides(feed::forNewLog);
 
         PartitionLog log = logs.getOrCreate(partition, Optional.empty(), true);
@@ -89,12 +93,34 @@ class TopicConfigFeedTest {
 
     @Test
     void onlyTheFirstNewLogWaitsForASilentZooKeeper() {
-        // A wait for each topic would take more than three minutes.
+        // A wait for each topic would take more than half an hour.
         assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
             for (int topic = 0; topic < 1_000; topic++) {
                 assertThat(feed.forNewLog("topic-" + topic).settled()).isNotDone();
             }
         });
+    }
+
+    @Test
+    void aNewLogWaitsForASlowZooKeeper() {
+        AtomicInteger checks = new AtomicInteger();
+        connected = () -> {
+            if (checks.incrementAndGet() == 50) {
+                answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
+            }
+            return true;
+        };
+
+        assertThat(feed.forNewLog("orders").values()).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
+    }
+
+    @Test
+    void theWaitEndsWhenTheSessionLosesItsConnection() {
+        AtomicInteger checks = new AtomicInteger();
+        connected = () -> checks.incrementAndGet() < 3;
+
+        assertThat(feed.forNewLog("orders").settled()).isNotDone();
+        assertThat(checks).hasValue(3);
     }
 
     @Test

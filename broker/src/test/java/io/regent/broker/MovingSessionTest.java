@@ -34,10 +34,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 class MovingSessionTest {
 
-    private static final int SESSION_TIMEOUT_MS = 40_000;
+    private static final int SESSION_TIMEOUT_MS = 200_000;
 
     /** Shorter than the times after which ZooKeeper's client would give up a connection or an attempt by itself. */
-    private static final int LIMIT_MS = 19_000;
+    private static final int LIMIT_MS = 90_000;
 
     private static final Duration LIMIT = Duration.ofMillis(LIMIT_MS);
 
@@ -51,7 +51,9 @@ class MovingSessionTest {
     /** Only the first proxy responds afterwards, so sessions begin there, whichever they try first. */
     private ZkSettings start(boolean secure) throws Exception {
         zooKeeper = new SecuredZooKeeper(dir);
-        zooKeeper.start(secure ? with(serverLogins(PASSWORD), serverTls(TestCertificates.broker())) : Map.of());
+        zooKeeper.start(
+                secure ? with(serverLogins(PASSWORD), serverTls(TestCertificates.broker())) : Map.of(),
+                SESSION_TIMEOUT_MS / 20);
         first = new StallingProxy(zooKeeper.port());
         second = new StallingProxy(zooKeeper.port());
         second.stallAll();

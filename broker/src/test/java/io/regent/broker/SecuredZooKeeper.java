@@ -35,8 +35,13 @@ final class SecuredZooKeeper implements AutoCloseable {
 
     /** Starts the server, or restarts it with its data and sessions. */
     void start(Map<String, String> keys) throws Exception {
+        start(keys, TICK_MS);
+    }
+
+    /** @param tickMs the server allows session timeouts of 2 to 20 ticks */
+    void start(Map<String, String> keys, int tickMs) throws Exception {
         close();
-        server = InProcessServer.start(port, data, TICK_MS, keys);
+        server = InProcessServer.start(port, data, tickMs, keys);
     }
 
     int port() {

@@ -43,17 +43,12 @@ final class ServerMonitor implements Runnable {
     /** A longer wait is examined despite that limit, since a host may fail just after a busy period. */
     private static final int LONG_WAIT_TICKS = 10;
 
-    /** A move during a write costs the controller its term. Beyond this limit, only the client's own timeouts end a connection. */
-    private static final int MAX_MOVES = 3;
-
-    private static final long MOVES_WINDOW_MS = 30_000;
-
     private final ZooKeeper client;
     private final Servers servers;
     private final ZkSecurity security;
     private final boolean leavesEstablished;
     private final AttemptLimit tlsQueries;
-    private final AttemptLimit moves = new AttemptLimit(MAX_MOVES, MOVES_WINDOW_MS);
+    private final MoveLimit moves = new MoveLimit();
     /** What other threads have found since the last tick: at most one entry for each heartbeat and query. */
     private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
 
@@ -62,7 +57,6 @@ final class ServerMonitor implements Runnable {
     private ServerEvidence evidence;
     private Optional<Connection> previous = Optional.empty();
     private long waitedTicks;
-    private long lastLeft;
     private long heartbeats;
     private boolean heartbeatInFlight;
 
@@ -168,16 +162,13 @@ final class ServerMonitor implements Runnable {
     private void leaveIfFailed(Connection connection) {
         InetSocketAddress server = connection.server();
         Optional<String> reason = evidence.reasonToLeave(server);
-        if (reason.isPresent()
-                && connection.number() != lastLeft
-                && (!connection.established() || moves.tryAcquire(Time.SYSTEM.hiResClockMs()))) {
+        if (reason.isPresent() && moves.tryLeave(connection, Time.SYSTEM.hiResClockMs())) {
             LOG.warn(
                     "ZooKeeper server {}:{} {}; moving session 0x{} to another server",
                     server.getHostString(),
                     server.getPort(),
                     reason.get(),
                     Long.toHexString(client.getSessionId()));
-            lastLeft = connection.number();
             servers.leave(connection);
         }
     }

@@ -2,6 +2,7 @@ package io.regent.controller.search;
 
 import io.regent.controller.search.Cluster.Service;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,16 +79,19 @@ enum Property {
 
     /**
      * Without the right to compare logs, the last ISR wins as in Kafka, where it may be on another broker. That never excuses passing
-     * over a running replica that has a claim.
+     * over a running replica that has a claim. A minimum of 2 is unknown without rights, so no suspicion leaves a claim then.
      */
     private static boolean isDamagedUnseen(Cluster regent) {
-        return regent.setup().variant() == Setup.Variant.NO_RIGHTS
-                && regent.mayHaveLost()
-                && regent.controller().term().stream()
-                        .map(term -> term.image().claims(RegentTerm.PARTITION).kafkaIsr(regent.state()))
-                        .flatMapToInt(
-                                kafkaIsr -> kafkaIsr.without(regent.state().isr()).stream())
-                        .noneMatch(id -> regent.node(id).runs());
+        if (regent.setup().variant() != Setup.Variant.NO_RIGHTS || !regent.mayHaveLost()) {
+            return false;
+        }
+        Replicas claimants = regent.controller()
+                .term()
+                .map(term -> term.image().claims(RegentTerm.PARTITION).kafkaIsr(regent.state()))
+                .orElse(Replicas.NONE)
+                .without(regent.state().isr());
+        return regent.minIsr() > 1
+                || claimants.stream().noneMatch(id -> regent.node(id).runs());
     }
 
     /**
@@ -106,7 +110,7 @@ enum Property {
         boolean isPassedOver = (now.passedOver() & (1 << kafkasLeader.id)) != 0;
         Optional<RegentTerm> term = regent.controller().term();
         return (isPassedOver
-                        || term.filter(Property::refusesWithoutRights).isPresent()
+                        || term.filter(RegentTerm::refusesWithoutRights).isPresent()
                         || awaitsStoppedLeader(regent)
                         || awaitsBrokerBehindCut(regent)
                         || awaitsRelapsedBroker(now, regent))
@@ -155,11 +159,6 @@ enum Property {
                 .filter(term -> term.image().claims(RegentTerm.PARTITION).kafkaIsr(regent.state()).stream()
                         .anyMatch(id -> regent.node(id).isCut))
                 .isPresent();
-    }
-
-    /** A controller that may not compare logs refuses an election that could lose records, and names the right. */
-    private static boolean refusesWithoutRights(RegentTerm term) {
-        return term.warning().contains("Grant this node DESCRIBE and READ");
     }
 
     private static boolean hasDoubtfulReplica(Cluster regent) {

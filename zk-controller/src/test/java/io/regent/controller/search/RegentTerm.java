@@ -104,6 +104,11 @@ record RegentTerm(
         return new RegentTerm(controller, image, open, timeoutTick, warning).step(response);
     }
 
+    /** Whether the controller refuses an election that could lose records, and has named the right to compare logs. */
+    boolean refusesWithoutRights() {
+        return warning.contains("Grant this node DESCRIBE and READ");
+    }
+
     RegentTerm timersFired() {
         return timeoutTick.isEmpty()
                 ? this

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * @param shadow Kafka after the same steps, but with its controller wherever Regent's is. Which node has that role is chance, and decides
  *     in which order Kafka handles failures. A loss is compared with it only under Kafka's controller
  * @param passedOver the replicas outside the ISR without which Regent's leader could accept records, as bits by id
- * @param returned the replicas that have come back while another was away, or with a shorter log, as bits by id
+ * @param returned the replicas that have come back while another was away, with a shorter log, or to a refused election, as bits by id
  * @param acksOne while all stops have been clean, the records that both clusters have appended under the same leader and ISR; else empty
  * @param hasDamage whether a log was damaged
  * @param hasHiddenFailure whether a node has failed behind a cut, where no other node could see when
@@ -141,6 +141,12 @@ record Trial(
     }
 
     private int returnedAfter(Step step, Cluster regentAfter) {
+        if (regent().controller()
+                .term()
+                .filter(RegentTerm::refusesWithoutRights)
+                .isPresent()) {
+            return returned | (1 << step.node());
+        }
         boolean comesBack = step.kind() == Kind.START || step.kind() == Kind.RESUME || step.kind() == Kind.RECONNECT;
         boolean isAlone = regent().replicaNodes().stream()
                 .anyMatch(other -> other.id != step.node() && (!other.runs() || other.isCut));

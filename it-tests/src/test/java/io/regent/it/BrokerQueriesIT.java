@@ -3,6 +3,7 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import io.regent.controller.Term;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.event.Event;
@@ -165,6 +166,7 @@ class BrokerQueriesIT {
         awaitEnds(WRITTEN, LogQuestion.NO_LIMIT, number -> new LogEnd(writtenIn.get(number), 15));
         awaitEnds(WRITTEN, 11, number -> new LogEnd(writtenIn.get(number), 11));
         awaitEnds(WRITTEN, 10, number -> new LogEnd(0, 10));
+        assertThat(logEnds().values()).allMatch(end -> end.checksum().isPresent());
         awaitEnds(EMPTY, LogQuestion.NO_LIMIT, number -> new LogEnd(-1, 0));
         awaitEnds(EMPTIED, LogQuestion.NO_LIMIT, number -> new LogEnd(emptiedIn.applyAsInt(number), 7));
         awaitEnds(EMPTIED, 3, number -> new LogEnd(-1, 3));
@@ -184,7 +186,8 @@ class BrokerQueriesIT {
         }
         questions.forEach((broker, asked) -> link.query(TERM, new BrokerQuery.LogEnds(broker, BROKER_EPOCH, 1, asked)));
         await().atMost(ItCluster.TIMEOUT)
-                .untilAsserted(() -> assertThat(logEnds()).isEqualTo(expected));
+                .untilAsserted(() -> assertThat(Maps.transformValues(logEnds(), LogEnd::withoutChecksum))
+                        .isEqualTo(expected));
     }
 
     private Map<PartitionId, LogEnd> logEnds() {

@@ -1,12 +1,16 @@
 package io.regent.metadata;
 
+import java.util.OptionalLong;
+
 /**
  * Where the log of a replica ends.
  *
  * @param epoch the leader epoch of the last record; {@link #NO_EPOCH}; or {@link #EPOCH_NOT_REPORTED}
  * @param offset the log end offset
+ * @param checksum that of the batch with the last record. It is read only for a {@link LogQuestion} with a limit, and is empty if
+ *     retention or compaction has changed the batch
  */
-public record LogEnd(int epoch, long offset) {
+public record LogEnd(int epoch, long offset, OptionalLong checksum) {
     /** The log has no record with an epoch. */
     public static final int NO_EPOCH = -1;
 
@@ -15,6 +19,14 @@ public record LogEnd(int epoch, long offset) {
 
     /** The broker does not let the controller describe the topic, so nothing is known of its log. */
     public static final LogEnd DENIED = new LogEnd(EPOCH_NOT_REPORTED, -1);
+
+    public LogEnd(int epoch, long offset) {
+        this(epoch, offset, OptionalLong.empty());
+    }
+
+    public LogEnd withoutChecksum() {
+        return new LogEnd(epoch, offset);
+    }
 
     @Override
     public String toString() {

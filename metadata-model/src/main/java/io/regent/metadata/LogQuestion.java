@@ -10,4 +10,8 @@ public record LogQuestion(int leaderEpoch, long limit) {
 
     /** Asks for the end of the whole log. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
+
+    public boolean hasLimit() {
+        return limit != NO_LIMIT;
+    }
 }

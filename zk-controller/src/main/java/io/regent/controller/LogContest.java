@@ -10,13 +10,14 @@ import io.regent.metadata.Replicas;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Compares the logs of a partition's live replicas, and queries their brokers for what it does not know yet. Pure; used for one step.
  *
  * <p>A longer log, or one with a later epoch, need not have the committed records of a shorter one: a former leader may hold records that
  * were never committed in their place. So a replica replaces another only if its log contains the other's whole log. Two logs are equal up
- * to an offset if their records at that offset have the same leader epoch.
+ * to an offset if their records at that offset have the same leader epoch, unless {@link #batchesDiffer}.
  */
 final class LogContest {
 
@@ -84,11 +85,24 @@ final class LogContest {
             // one.
             return shorter.offset() == 0 || builder.state(partition).isr().contains(challenger);
         }
-        if (shorter.epoch() == longer.epoch()) {
-            return true;
-        }
-        return longer.epoch() > shorter.epoch()
-                && response(new Subject(challenger, shorter.offset())).equals(shorter);
+        boolean hasSameEpoch = longer.epoch() == shorter.epoch()
+                || (longer.epoch() > shorter.epoch()
+                        && response(new Subject(challenger, shorter.offset()))
+                                .withoutChecksum()
+                                .equals(shorter));
+        return hasSameEpoch
+                && (builder.state(partition).isr().contains(challenger)
+                        || !batchesDiffer(challenger, other, shorter.offset()));
+    }
+
+    /**
+     * Under Kafka's controller a leader can lose its tail unnoticed, and then commit other records in the same epoch. A replica outside the
+     * ISR may still have the old tail, which only the batches themselves show.
+     */
+    private boolean batchesDiffer(int first, int second, long limit) {
+        OptionalLong ofFirst = response(new Subject(first, limit)).checksum();
+        OptionalLong ofSecond = response(new Subject(second, limit)).checksum();
+        return ofFirst.isPresent() && ofSecond.isPresent() && !ofFirst.equals(ofSecond);
     }
 
     /**

@@ -41,6 +41,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -337,7 +338,7 @@ final class Scenario {
         };
     }
 
-    /** {@code log-ends 2 orders-0=3:100} has the epoch and the offset, or {@code denied}. It responds to the broker's last query, or its {@code first}. */
+    /** {@code log-ends 2 orders-0=3:100} has the epoch, the offset and perhaps a checksum, or {@code denied}. It responds to the broker's last query, or its {@code first}. */
     private Event logEnds(Words words) {
         int brokerId = Integer.parseInt(words.second());
         List<BrokerQuery.LogEnds> sent = outstanding.queries().stream()
@@ -348,12 +349,14 @@ final class Scenario {
         BrokerQuery.LogEnds query = words.contains("first") ? sent.getFirst() : sent.getLast();
         SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
         words.others().forEach((partition, end) -> {
-            String[] parts = end.split(":", 2);
+            String[] parts = end.split(":", 3);
+            OptionalLong checksum =
+                    Stream.of(parts).skip(2).mapToLong(Long::parseLong).findFirst();
             ends.put(
                     Words.partition(partition),
                     end.equals("denied")
                             ? LogEnd.DENIED
-                            : new LogEnd(Integer.parseInt(parts[0]), Long.parseLong(parts[1])));
+                            : new LogEnd(Integer.parseInt(parts[0]), Long.parseLong(parts[1]), checksum));
         });
         return new Event.LogEndsReceived(brokerId, query.brokerEpoch(), query.number(), ends);
     }

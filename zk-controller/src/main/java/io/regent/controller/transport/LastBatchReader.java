@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Reads the leader epoch of a log's last record from the header of its batch, for brokers before Kafka 2.7. Any replica serves a Fetch
+ * Reads the leader epoch and the checksum from the header of the batch with a log's last record. Any replica serves a Fetch
  * with the future replica's id, up to its log end. Used once, on the connection's event loop.
  *
  * <p>A batch that exceeds the limits is returned only if no earlier partition of the request has returned one. So each Fetch settles at
@@ -78,7 +79,10 @@ final class LastBatchReader {
                     Iterator<? extends RecordBatch> batches =
                             FetchResponse.recordsOrFail(result).batches().iterator();
                     if (batches.hasNext()) {
-                        ends.put(partition, new LogEnd(epochBelow(endOffset, batches.next()), endOffset));
+                        RecordBatch batch = batches.next();
+                        ends.put(
+                                partition,
+                                new LogEnd(epochBelow(endOffset, batch), endOffset, checksumBelow(endOffset, batch)));
                     } else if (limitsApply) {
                         open.put(partition, endOffset);
                     } else {
@@ -94,6 +98,14 @@ final class LastBatchReader {
                 default -> {}
             }
         }
+    }
+
+    /** Replicas are compacted independently, so the checksum of a batch that the cleaner has rewritten says nothing. */
+    private static OptionalLong checksumBelow(long endOffset, RecordBatch batch) {
+        boolean isOriginal = epochBelow(endOffset, batch) != LogEnd.NO_EPOCH
+                && batch.countOrNull() == batch.nextOffset() - batch.baseOffset()
+                && batch.deleteHorizonMs().isEmpty();
+        return isOriginal ? OptionalLong.of(batch.checksum()) : OptionalLong.empty();
     }
 
     /** Old message formats have no epoch. If compaction has removed the record, the batch is a later one, and says nothing about it. */

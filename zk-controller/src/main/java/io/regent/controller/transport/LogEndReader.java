@@ -22,7 +22,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 /**
  * Reads where a broker's logs end, with requests that any replica serves. ListOffsets with the debugging replica id returns the log
  * end offset. A consumer's Fetch beyond the end returns where its last fetched epoch ends (KIP-595), which drives an {@link EpochSearch}
- * and transfers no records. Brokers before Kafka 2.7 need the {@link LastBatchReader} instead. Used once, on the connection's event loop.
+ * and transfers no records. Brokers before Kafka 2.7 need the {@link LastBatchReader} instead, which also reads checksums.
+ * Used once, on the connection's event loop.
  */
 final class LogEndReader {
 
@@ -49,7 +50,9 @@ final class LogEndReader {
                             begin(partition, question, offsets.get(partition));
                         }
                     });
-                    return connection.version(ApiKeys.FETCH, FETCH_VERSION).isPresent() ? search() : readLastBatches();
+                    return connection.version(ApiKeys.FETCH, FETCH_VERSION).isPresent()
+                            ? search().thenCompose(done -> readChecksums(questions))
+                            : readLastBatches(questions);
                 })
                 .thenCompose(done -> dropTruncated());
     }
@@ -92,10 +95,33 @@ final class LogEndReader {
         });
     }
 
-    private CompletableFuture<Void> readLastBatches() {
+    private CompletableFuture<Void> readLastBatches(Map<PartitionId, LogQuestion> questions) {
         Map<PartitionId, Long> endOffsets = new HashMap<>();
         searches.forEach((partition, search) -> endOffsets.put(partition, search.endOffset()));
-        return new LastBatchReader(connection, endOffsets).read().thenAccept(read -> ends.putAll(read));
+        return new LastBatchReader(connection, endOffsets)
+                .read()
+                .thenAccept(read -> read.forEach((partition, end) ->
+                        ends.put(partition, questions.get(partition).hasLimit() ? end : end.withoutChecksum())));
+    }
+
+    /** Only the rare questions with a limit are worth the transfer of a batch. */
+    private CompletableFuture<Void> readChecksums(Map<PartitionId, LogQuestion> questions) {
+        Map<PartitionId, Long> endOffsets = new HashMap<>();
+        ends.forEach((partition, end) -> {
+            if (questions.get(partition).hasLimit() && end.epoch() > LogEnd.NO_EPOCH) {
+                endOffsets.put(partition, end.offset());
+            }
+        });
+        return new LastBatchReader(connection, endOffsets)
+                .read()
+                .thenAccept(read -> endOffsets.forEach((partition, offset) -> {
+                    int epoch = ends.remove(partition).epoch();
+                    if (read.containsKey(partition)) {
+                        ends.put(
+                                partition,
+                                new LogEnd(epoch, offset, read.get(partition).checksum()));
+                    }
+                }));
     }
 
     /** Each Fetch halves all open searches, so there are about as many as the highest leader epoch has bits. */

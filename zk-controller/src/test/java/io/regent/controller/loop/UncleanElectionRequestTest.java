@@ -75,8 +75,8 @@ class UncleanElectionRequestTest extends LoopFixture {
         BrokerQuery.LogEnds query = link.queries.stream()
                 .filter(each -> each instanceof BrokerQuery.LogEnds && each.brokerId() == brokerId)
                 .map(BrokerQuery.LogEnds.class::cast)
-                .findFirst()
-                .orElseThrow();
+                .toList()
+                .getLast();
         link.deliver(new LinkEvent.ResponseReceived(
                 TERM.epoch(),
                 new Event.LogEndsReceived(
@@ -95,6 +95,9 @@ class UncleanElectionRequestTest extends LoopFixture {
     void theResponseWaitsUntilTheLeaderIsElectedAndDurable() {
         respond(2, 10);
         respond(3, 11);
+        // Both brokers report the batch below offset 10.
+        respond(2, 10);
+        respond(3, 10);
         assertThat(response).isNotDone();
 
         commitAll();

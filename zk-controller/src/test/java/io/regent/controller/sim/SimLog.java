@@ -1,8 +1,10 @@
 package io.regent.controller.sim;
 
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.LogQuestion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The records of one replica, by number. They survive a restart of the process; unflushed ones do not survive a failure of
@@ -33,7 +35,10 @@ final class SimLog {
     /** Where the log ends if the records from this offset on are left out. */
     LogEnd end(long limit) {
         int offset = (int) Math.min(records.size(), limit);
-        return new LogEnd(offset == 0 ? -1 : epochs.get(offset - 1), offset);
+        OptionalLong checksum = offset == 0 || limit == LogQuestion.NO_LIMIT
+                ? OptionalLong.empty()
+                : OptionalLong.of(records.get(offset - 1));
+        return new LogEnd(offset == 0 ? -1 : epochs.get(offset - 1), offset, checksum);
     }
 
     /** Copies the leader's log. A record that the leader has in another epoch is truncated too: it was retried there. */

@@ -55,7 +55,19 @@ class LogEndReaderTest {
     }
 
     private static LogEnd endBelow(FakeReplicas broker, long limit) {
-        return ask(broker, List.of(ORDERS), limit).get(ORDERS);
+        return ask(broker, List.of(ORDERS), limit).computeIfPresent(ORDERS, (topic, end) -> end.withoutChecksum());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {KAFKA_24, KAFKA_27})
+    void reportsTheChecksumOfTheLastBatchOnlyBelowALimit(int release) {
+        Batch first = new Batch(0, 3, SMALL);
+        FakeReplicas broker = broker(release, new Log(0, 2, List.of(first, new Batch(1, 3, SMALL + 1))));
+
+        assertThat(ask(broker, List.of(ORDERS), 1).get(ORDERS).checksum())
+                .hasValue(first.records().firstBatch().checksum());
+        assertThat(ask(broker, List.of(ORDERS), NO_LIMIT).get(ORDERS).checksum())
+                .isEmpty();
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.registry;
 
+import com.google.common.collect.Sets;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
 import io.regent.controller.zk.client.Calls;
@@ -41,6 +42,13 @@ public final class SilenceReporter {
     private Set<String> wanted = Set.of();
 
     private Set<String> existing = Set.of();
+
+    /**
+     * The session of the last write. A new session replaces all znodes, because those of an earlier one vanish when it expires, and a
+     * verdict that loses its witnesses would let a dead node count as live.
+     */
+    private long writtenInSession;
+
     private boolean working;
     private boolean failureLogged;
 
@@ -94,23 +102,25 @@ public final class SilenceReporter {
         if (working || wanted.isEmpty() || session.handle().isEmpty()) {
             return;
         }
+        ZkHandle handle = session.handle().get();
+        Set<String> kept = handle.sessionId() == writtenInSession ? Sets.intersection(existing, wanted) : Set.of();
         List<Op> ops = new ArrayList<>();
-        existing.stream().filter(path -> !wanted.contains(path)).forEach(path -> ops.add(Op.delete(path, -1)));
+        existing.stream().filter(path -> !kept.contains(path)).forEach(path -> ops.add(Op.delete(path, -1)));
         wanted.stream()
-                .filter(path -> !existing.contains(path))
+                .filter(path -> !kept.contains(path))
                 .forEach(path -> ops.add(ZnodeAcls.create(path, NO_DATA, CreateMode.EPHEMERAL)));
         if (ops.isEmpty()) {
             return;
         }
         working = true;
         Set<String> written = wanted;
-        ZkHandle handle = session.handle().get();
         Calls.then(
                 handle.multi(ops),
                 done -> {
                     working = false;
                     failureLogged = false;
                     existing = written;
+                    writtenInSession = handle.sessionId();
                     adjust();
                 },
                 failure -> failed(handle, failure));

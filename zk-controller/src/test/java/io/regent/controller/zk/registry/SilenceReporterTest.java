@@ -115,6 +115,19 @@ class SilenceReporterTest {
     }
 
     @Test
+    void aRestartedWitnessDoesNotRelyOnTheSessionOfItsEarlierProcess() throws Exception {
+        new Witness(zk.session("killed"), 1).report();
+        awaitReports(Map.of(1, Set.of()));
+        long earlier = zk.stat(SilenceZnodes.witnessPath(1)).getEphemeralOwner();
+
+        new Witness(zk.session("restarted"), 1).report(BROKER_2);
+
+        await().untilAsserted(
+                        () -> assertThat(zk.stat(SilenceZnodes.witnessPath(1)).getEphemeralOwner())
+                                .isNotEqualTo(earlier));
+    }
+
+    @Test
     void reportsInTheFirstFormatCountButShowNoHang() {
         assertThat(SilenceReporter.reports(List.of("1", "1-2-4711", "1-4-5", "3", "v2-3-2h", "9-2-4711")))
                 .isEqualTo(new SilenceReports(Map.of(

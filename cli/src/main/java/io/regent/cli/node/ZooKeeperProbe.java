@@ -28,16 +28,6 @@ public final class ZooKeeperProbe {
         return status(host, port, timeoutMs, security).contains(MODE);
     }
 
-    /** On a port without TLS. */
-    public static boolean leads(String host, int port, int timeoutMs) {
-        return leads(host, port, timeoutMs, ZkSecurity.NONE);
-    }
-
-    /** Whether the server leads its ensemble. */
-    public static boolean leads(String host, int port, int timeoutMs, ZkSecurity security) {
-        return status(host, port, timeoutMs, security).contains(MODE + LEADER);
-    }
-
     /** The server's role, such as "leader", "follower" or "standalone"; empty when it does not serve. */
     public static Optional<String> mode(String host, int port, int timeoutMs, ZkSecurity security) {
         return status(host, port, timeoutMs, security)

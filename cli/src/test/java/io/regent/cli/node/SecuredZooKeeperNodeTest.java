@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -99,7 +100,9 @@ class SecuredZooKeeperNodeTest {
 
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
-                .until(() -> ports.stream().anyMatch(port -> ZooKeeperProbe.leads(HOST, port, TIMEOUT_MS, client)));
+                .until(() -> ports.stream()
+                        .anyMatch(port -> ZooKeeperProbe.mode(HOST, port, TIMEOUT_MS, client)
+                                .equals(Optional.of(ZooKeeperProbe.LEADER))));
         try (ZooKeeperView view = ZooKeeperView.connect(HOST + ":" + ports.get(0), TIMEOUT_MS, client)) {
             assertThat(view.curator().create().forPath("/written")).isEqualTo("/written");
         }

@@ -95,7 +95,7 @@ enum Property {
     }
 
     /**
-     * The one exception: Regent's leader could accept records without the replica that leads in Kafka, while Kafka's waited for that
+     * The exceptions that the guarantees list. The main one is that Regent's leader could accept records without the replica that leads in Kafka, while Kafka's waited for that
      * replica. Regent's controller then has to name the broker that it waits for, and an unclean election has to end the wait.
      */
     private static boolean mayWait(Trial now, Cluster regent, Cluster kafka) {

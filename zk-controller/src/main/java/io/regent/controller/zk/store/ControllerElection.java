@@ -34,8 +34,11 @@ import org.apache.zookeeper.OpResult;
  */
 final class ControllerElection {
 
-    /** The most attempts in one election after conflicts with other candidates. Then the controller's loop pauses before the next. */
-    private static final int MAX_TRIES = 5;
+    /**
+     * The most conflicts with other candidates in one election. Then the controller's loop pauses before the next. A lost connection is no
+     * conflict: the client paces its reconnects, and the end of the session ends the election.
+     */
+    private static final int MAX_CONFLICTS = 5;
 
     private static final int FIRST_EPOCH = 0;
 
@@ -60,7 +63,7 @@ final class ControllerElection {
     /** The controller that this node may replace although its {@code /controller} exists, if any. */
     private OptionalInt replaceable = OptionalInt.empty();
 
-    private int tries;
+    private int conflicts;
     private Runnable onReconnect;
 
     /**
@@ -85,7 +88,7 @@ final class ControllerElection {
         session.handle().filter(handle -> !running).ifPresent(handle -> {
             running = true;
             replaceable = from;
-            tries = 0;
+            conflicts = 0;
             attempt(handle);
         });
     }
@@ -100,7 +103,7 @@ final class ControllerElection {
         session.handle().filter(handle -> !running).ifPresent(handle -> {
             running = true;
             replaceable = OptionalInt.of(dead);
-            tries = 0;
+            conflicts = 0;
             claimIfFree(handle, Optional.of(controller), Optional.of(epoch), true);
             // If a later attempt finds a controller, it is another one, or the same broker restarted.
             replaceable = OptionalInt.empty();
@@ -122,11 +125,6 @@ final class ControllerElection {
     }
 
     private void attempt(ZkHandle handle) {
-        if (++tries > MAX_TRIES) {
-            running = false;
-            outcome.failed(ControllerZnode.PATH + " changed its owner " + MAX_TRIES + " times during one election");
-            return;
-        }
         Calls.then(
                 handle.readAll(List.of(ControllerZnode.PATH, ControllerEpochZnode.PATH, TermCountZnode.PATH)),
                 read -> claimIfFree(
@@ -275,10 +273,19 @@ final class ControllerElection {
         if (failure.outcomeUnknown()) {
             resumeLater(handle, failure, () -> attempt(handle));
         } else if (failure.is(Code.NODEEXISTS) || failure.is(Code.BADVERSION) || failure.is(Code.NONODE)) {
-            attempt(handle);
+            conflicted(handle);
         } else {
             running = false;
             outcome.failed("ZooKeeper rejected the election: " + failure.getMessage());
+        }
+    }
+
+    private void conflicted(ZkHandle handle) {
+        if (++conflicts < MAX_CONFLICTS) {
+            attempt(handle);
+        } else {
+            running = false;
+            outcome.failed(ControllerZnode.PATH + " changed its owner " + conflicts + " times during one election");
         }
     }
 

@@ -29,6 +29,7 @@ public final class LossyProxy implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
     private final AtomicInteger losses = new AtomicInteger();
+    private final AtomicInteger toLose = new AtomicInteger();
     private volatile int lostType = NONE;
     private volatile boolean refusing;
     private volatile boolean old;
@@ -49,7 +50,13 @@ public final class LossyProxy implements AutoCloseable {
 
     /** Loses the reply to the next multi that writes. */
     public void loseNextMulti() {
-        lostType = OpCode.multi;
+        loseNext(OpCode.multi, 1);
+    }
+
+    /** On each of this many connections, loses the reply to the first request of this type. */
+    public void loseNext(int type, int connections) {
+        lostType = type;
+        toLose.set(connections);
     }
 
     /**
@@ -117,15 +124,23 @@ public final class LossyProxy implements AutoCloseable {
             while (true) {
                 byte[] frame = readFrame(in);
                 ByteBuffer header = ByteBuffer.wrap(frame);
-                if (!handshake && frame.length >= 8 && header.getInt(4) == lostType) {
-                    lostType = NONE;
+                if (!handshake
+                        && frame.length >= 8
+                        && header.getInt(4) == lostType
+                        && lostXid.get() == NONE
+                        && toLose.getAndDecrement() > 0) {
                     lostXid.set(header.getInt(0));
                 }
                 if (!handshake && old && SINCE_3_6.contains(header.getInt(4))) {
                     header.putInt(4, UNKNOWN_TYPE);
                 }
                 handshake = false;
-                writeFrame(out, frame);
+                try {
+                    writeFrame(out, frame);
+                } catch (IOException e) {
+                    // The server has closed the connection. The other thread still has to pass on its last replies.
+                    return;
+                }
             }
         } catch (IOException e) {
             close(client);

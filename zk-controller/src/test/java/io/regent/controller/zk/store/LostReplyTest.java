@@ -13,6 +13,7 @@ import io.regent.metadata.znode.BrokerZnode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.junit.jupiter.api.Test;
 
 /** Calls that took effect although their reply was lost. */
@@ -35,6 +36,15 @@ class LostReplyTest extends LossyStore {
         assertThat(zk.read("/controller_epoch")).isEqualTo("7");
         store.commit(term, 0, List.of(new Write.Create("/brokers/topics/t", ZkFixture.bytes("{}"))));
         probe.awaitEvent(StoreEvent.Committed.class);
+    }
+
+    @Test
+    void anElectionOutlastsManyLostConnections() throws Exception {
+        zk.create("/controller_epoch", "6");
+        proxy.loseNext(OpCode.multiRead, 12);
+
+        assertThat(win()).isEqualTo(new Term(1, 7, 1));
+        assertThat(proxy.losses()).isEqualTo(12);
     }
 
     @Test

@@ -10,14 +10,13 @@ import io.regent.metadata.Replicas;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Compares the logs of a partition's live replicas, and queries their brokers for what it does not know yet. Pure; used for one step.
  *
  * <p>A longer log, or one with a later epoch, need not have the committed records of a shorter one: a former leader may hold records that
  * were never committed in their place. So a replica replaces another only if its log contains the other's whole log. Two logs are equal up
- * to an offset if their records at that offset have the same leader epoch, unless {@link #batchesDiffer}.
+ * to an offset if their records at that offset have the same leader epoch, unless {@link #batchesMayDiffer}.
  */
 final class LogContest {
 
@@ -92,17 +91,22 @@ final class LogContest {
                                 .equals(shorter));
         return hasSameEpoch
                 && (builder.state(partition).isr().contains(challenger)
-                        || !batchesDiffer(challenger, other, shorter.offset()));
+                        || !batchesMayDiffer(challenger, other, shorter.offset()));
     }
 
     /**
      * Under Kafka's controller a leader can lose its tail unnoticed, and then commit other records in the same epoch. A replica outside the
-     * ISR may still have the old tail, which only the batches themselves show.
+     * ISR may still have the old tail, which only the batches themselves show. A broker that has not responded has shown nothing.
      */
-    private boolean batchesDiffer(int first, int second, long limit) {
-        OptionalLong ofFirst = response(new Subject(first, limit)).checksum();
-        OptionalLong ofSecond = response(new Subject(second, limit)).checksum();
-        return ofFirst.isPresent() && ofSecond.isPresent() && !ofFirst.equals(ofSecond);
+    private boolean batchesMayDiffer(int first, int second, long limit) {
+        LogEnd ofFirst = response(new Subject(first, limit));
+        LogEnd ofSecond = response(new Subject(second, limit));
+        if (ofFirst.equals(LogEnd.DENIED) || ofSecond.equals(LogEnd.DENIED)) {
+            return true;
+        }
+        return ofFirst.checksum().isPresent()
+                && ofSecond.checksum().isPresent()
+                && !ofFirst.checksum().equals(ofSecond.checksum());
     }
 
     /**
@@ -128,9 +132,9 @@ final class LogContest {
                 && end.equals(probe(wholeLogOf(second)).flatMap(Probe::end));
     }
 
-    /** Whether the broker has not responded within the wait. */
+    /** Whether the broker has not responded to its latest query within the wait. */
     boolean hasTimedOut(int brokerId) {
-        return probe(wholeLogOf(brokerId))
+        return latestProbe(brokerId)
                 .filter(probe -> probe.end().isEmpty() && hasExpired(probe))
                 .isPresent();
     }
@@ -151,19 +155,31 @@ final class LogContest {
         return response(wholeLogOf(brokerId));
     }
 
-    /** Makes the query if it is new. Without a response nothing is known of the log, as after a denial. */
+    /** Makes the query if it is new, or if a later one has replaced it. Without a response nothing is known of the log, as after a denial. */
     private LogEnd response(Subject subject) {
-        Probe probe = probe(subject).orElseGet(() -> query(subject));
-        isWaiting |= probe.end().isEmpty() && !hasExpired(probe);
-        return probe.end().orElse(LogEnd.DENIED);
+        Optional<Probe> probe = probe(subject);
+        Optional<LogEnd> end = probe.flatMap(Probe::end);
+        if (end.isEmpty() && !hasTimedOut(subject.brokerId())) {
+            isWaiting = true;
+            if (probe.isEmpty() || !probe.equals(latestProbe(subject.brokerId()))) {
+                query(subject);
+            }
+        }
+        return end.orElse(LogEnd.DENIED);
     }
 
-    private Probe query(Subject subject) {
+    private void query(Subject subject) {
         Probe probe = Probe.queried(subject, epochOf(subject.brokerId()), builder.tick());
         comparison = comparison.with(probe);
         builder.queryLogEnd(subject.brokerId(), partition, subject.limit());
         isWaiting = true;
-        return probe;
+    }
+
+    /** The only query about this partition to which the broker's current registration may still respond. */
+    private Optional<Probe> latestProbe(int brokerId) {
+        return comparison.probes().stream()
+                .filter(probe -> probe.brokerId() == brokerId && probe.brokerEpoch() == epochOf(brokerId))
+                .max(Comparator.comparingLong(Probe::queryTick));
     }
 
     /** The query to the broker's current registration. */

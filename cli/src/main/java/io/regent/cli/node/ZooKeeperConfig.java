@@ -31,6 +31,10 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
 
     private static final List<String> DIRECTORIES = List.of("dataDir", "dataLogDir");
     private static final String ADMIN_SERVER = "admin.enableServer";
+    /** Closing a TLS connection to a silent server waits for syncLimit once more, which would double the time until an election. */
+    private static final List<String> CLOSE_ASYNCHRONOUSLY =
+            List.of("leader.closeSocketAsync", "learner.closeSocketAsync");
+
     /** The directory that a server creates in its dataDir. */
     private static final String SNAPSHOTS = "version-2";
 
@@ -107,6 +111,7 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
     @Override
     public void parseProperties(Properties ofFile) throws IOException, ConfigException {
         read.putIfAbsent(ADMIN_SERVER, "false");
+        CLOSE_ASYNCHRONOUSLY.forEach(key -> read.putIfAbsent(key, System.getProperty("zookeeper." + key, "true")));
         for (String key : DIRECTORIES) {
             if (!overrides.containsKey(key)) {
                 read.computeIfPresent(key, (same, dir) -> inUse(dir.toString().trim()));

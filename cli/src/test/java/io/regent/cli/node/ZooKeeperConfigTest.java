@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.zookeeper.server.quorum.Learner;
+import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +34,15 @@ class ZooKeeperConfigTest {
         ZooKeeperConfig config = ZooKeeperConfig.of(file, overrides);
         config.parse();
         return config;
+    }
+
+    @Test
+    void anElectionDoesNotWaitUntilTheConnectionToASilentServerIsClosed() {
+        ZooKeeperConfig.of(Map.of("dataDir", directory.toString(), "clientPort", "2181"))
+                .parse();
+
+        assertThat(System.getProperty(Learner.LEARNER_CLOSE_SOCKET_ASYNC)).isEqualTo("true");
+        assertThat(System.getProperty(LearnerHandler.LEADER_CLOSE_SOCKET_ASYNC)).isEqualTo("true");
     }
 
     @Test

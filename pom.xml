@@ -77,7 +77,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.102.0</palantir.version>
     <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->
-    <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.tuning>
+    <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.tuning>
     <!-- How many JVMs run the tests of a module side by side. Tests that talk to ZooKeeper mostly wait for it. -->
     <test.forks>4</test.forks>
     <!-- The time limits end a test that hangs. No test stops the machine, so ZooKeeper need not wait for its disk. -->

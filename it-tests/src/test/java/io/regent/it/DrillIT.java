@@ -27,6 +27,12 @@ class DrillIT {
     private static final Pattern LONGEST_GAP = Pattern.compile("\"longestGapMs\" : ([0-9.]+)");
     private static final int LONG_SESSION_MS = 40_000;
 
+    /**
+     * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap take this one. Those that
+     * depend on the requests under way at the moment of a kill keep the default.
+     */
+    private static final String LOW_RATE = "--rate=96";
+
     @Tag("thorough")
     @Test
     void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
@@ -42,7 +48,7 @@ class DrillIT {
     @Tag("thorough")
     @Test
     void aKilledLeaderLosesNothingWhenDeathsAreDetectedByTheSessionOnly() throws Exception {
-        killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000));
+        killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000), LOW_RATE);
     }
 
     @Tag("thorough")
@@ -57,6 +63,7 @@ class DrillIT {
                                 List.of("-Dregent.no.namespaces=true"),
                                 "drill",
                                 "--plan=" + plan,
+                                LOW_RATE,
                                 "--json=" + json,
                                 "--html=" + html),
                         "")
@@ -88,7 +95,7 @@ class DrillIT {
         List<String> lines = List.of(faults.split(" "));
         Path plan = Files.write(directory.resolve("faults.drill"), lines);
 
-        String report = PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", "--expect=60000");
+        String report = PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", "--expect=60000", LOW_RATE);
 
         assertThat(report)
                 .contains(lines.stream().map(fault -> fault + ": as expected").toList())
@@ -100,7 +107,7 @@ class DrillIT {
     @Tag("thorough")
     @Test
     void aDrainEndsAtItsRateThoughTheControllerIsKilledTwice() throws Exception {
-        String report = PeerProcess.regent("drill", "--fault=drain", "--pause=0", "--expect=60000");
+        String report = PeerProcess.regent("drill", "--fault=drain", "--pause=0", "--expect=60000", LOW_RATE);
 
         assertThat(report)
                 .containsPattern("Controllers killed meanwhile +2")
@@ -158,6 +165,7 @@ class DrillIT {
                 "--fault=host",
                 "--by=cut",
                 "--victim=both",
+                LOW_RATE,
                 "--pause=1",
                 "--expect=60000");
 
@@ -185,7 +193,7 @@ class DrillIT {
     @Test
     void aDrillThatIsKilledLeavesNoProcessAndNoClusterBehind(@TempDir Path directory) throws Exception {
         List<String> command = PeerProcess.regentCommand(
-                List.of("-Djava.io.tmpdir=" + directory), "drill", "--fault=hang", "--pause=0");
+                List.of("-Djava.io.tmpdir=" + directory), "drill", "--fault=hang", "--pause=0", LOW_RATE);
         Process drill = new ProcessBuilder(command).redirectErrorStream(true).start();
         List<NodeProcess> nodes;
         try (BufferedReader output = drill.inputReader()) {

@@ -23,6 +23,9 @@ final class MixedLauncher implements NodeLauncher {
     static final List<String> SMALL_JVM = List.of(
             "-Xmx384m",
             "-XX:+UseSerialGC",
+            // Otherwise loading and compiling classes cause several full collections at each start.
+            "-XX:MetaspaceSize=256m",
+            "-XX:ReservedCodeCacheSize=240m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:ArchiveRelocationMode=0",

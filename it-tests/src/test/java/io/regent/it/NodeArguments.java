@@ -35,6 +35,8 @@ final class NodeArguments {
                         + " -Dregent.no.warm.up=true"
                         // Tests kill processes and not the machine, so ZooKeeper need not wait for its disk.
                         + " -Dzookeeper.forceSync=no"
+                        // Otherwise loading classes causes several collections at each start.
+                        + " -XX:MetaspaceSize=256m"
                         // At a random address, each JVM would first rewrite its archive.
                         + " -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
                         // The classes of an archive are verified once, when it is recorded.

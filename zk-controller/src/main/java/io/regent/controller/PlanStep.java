@@ -120,7 +120,9 @@ final class PlanStep {
         } else if (!(state instanceof MoveState.Ready)) {
             handle(index, state);
         } else if (head.command() == Command.RUN) {
-            slots.obstacle(move).ifPresentOrElse(reason -> report.waiting(move, reason), () -> begin(index));
+            // The previous term may have removed the move's throttle, and ended before it could store its progress.
+            Runnable next = number == 0 ? () -> prepare(index) : () -> begin(index);
+            slots.obstacle(move).ifPresentOrElse(reason -> report.waiting(move, reason), next);
         }
     }
 

@@ -47,7 +47,11 @@ final class ScenarioPlan {
                                 PlanHead.Command.valueOf(words.second().toUpperCase(Locale.ROOT)))));
             case "no-plan" -> new Event.PlanObserved(Optional.empty());
             case "step" ->
-                new Event.PlanStepDue("p", words.contains("unreadable") ? List.of() : moves, readings(words), 0);
+                new Event.PlanStepDue(
+                        "p",
+                        words.contains("unreadable") ? List.of() : moves,
+                        readings(words),
+                        words.contains("first") ? 0 : 1);
             case "left-over" -> new Event.ThrottlesLeftOver();
             case "marks" ->
                 new Event.MarksObserved(BrokerMarks.NONE

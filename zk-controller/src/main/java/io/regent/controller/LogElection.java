@@ -23,7 +23,7 @@ import java.util.Optional;
  *   <li>It waits for the other replicas, which may have what a crash has taken from those members. Only this wait ends by a timer, since
  *       Kafka would have elected by now.
  *   <li>The first live member leads, unless {@link LogContest} shows that another log contains all of its log and more. If a missing
- *       right hides that, and Kafka may elect another replica, the election waits.
+ *       right hides that, and Kafka may elect another replica, that one leads if it is a member. Otherwise the election waits.
  * </ol>
  *
  * <p>An operator's request for an unclean election skips all waits.
@@ -72,7 +72,8 @@ final class LogElection {
         LogComparison begun = running.orElseGet(() -> LogComparison.begin(builder.tick()));
         LogContest contest = new LogContest(builder, partition, ordered ? begun.asRequested() : begun);
         Replicas incumbents = incumbents(contest, ordered);
-        Optional<Integer> winner = contest.winner(incumbents, live.without(incumbents));
+        Optional<Integer> winner =
+                contest.winner(incumbents, live.without(incumbents)).map(best -> orKafkasChoice(contest, best));
         Replicas absent = members.isEmpty() ? Replicas.NONE : replicas.without(live);
         Replicas overdue = winner.map(best -> overdue(contest, best)).orElse(Replicas.NONE);
 
@@ -131,6 +132,17 @@ final class LogElection {
     private boolean cannotChoose(LogContest contest, int winner) {
         Replicas rivals = kafkaIsr.contains(winner) ? kafkaMembers.without(members) : kafkaMembers;
         return members.contains(winner) && rivals.stream().anyMatch(rival -> contest.mayHaveMore(rival, winner));
+    }
+
+    /** Without the right to compare logs, a member of both ISRs is what Kafka would elect, and has had every acknowledged record. */
+    private int orKafkasChoice(LogContest contest, int winner) {
+        if (kafkaIsr.contains(winner) || !members.contains(winner)) {
+            return winner;
+        }
+        return members.stream()
+                .filter(id -> kafkaIsr.contains(id) && contest.mayHaveMore(id, winner))
+                .findFirst()
+                .orElse(winner);
     }
 
     /** What the first two stages wait for; empty if they are passed. */

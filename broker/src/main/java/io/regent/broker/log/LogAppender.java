@@ -8,6 +8,7 @@ import io.regent.broker.log.batch.IndexRoom;
 import io.regent.broker.log.batch.UnreadableRecords;
 import io.regent.broker.log.batch.UsualBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.UnknownServerException;
+import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.TimestampType;
@@ -72,12 +74,32 @@ final class LogAppender {
     }
 
     /**
-     * Assigns offsets and appends.
+     * Assigns offsets and appends. Records that are refused keep their bytes, so that they can be appended later.
      *
      * @param usual the one batch of {@code checked}, if its records are validated already
      * @return the offsets; those of the earlier append if the producer sent a duplicate
      */
     LogAppendInfo asLeader(
+            CheckedRecords checked,
+            Optional<UsualBatch> usual,
+            int leaderEpoch,
+            AppendOrigin origin,
+            VerificationGuard guard,
+            long nowMs)
+            throws IOException {
+        // Only a single batch of format 2 is stamped in place, and only in its header.
+        ByteBuffer bytes = checked.records().buffer();
+        byte[] header = new byte[Math.min(bytes.remaining(), DefaultRecordBatch.RECORD_BATCH_OVERHEAD)];
+        bytes.get(bytes.position(), header);
+        try {
+            return stampAndAppend(checked, usual, leaderEpoch, origin, guard, nowMs);
+        } catch (IOException | RuntimeException e) {
+            bytes.put(bytes.position(), header);
+            throw e;
+        }
+    }
+
+    private LogAppendInfo stampAndAppend(
             CheckedRecords checked,
             Optional<UsualBatch> usual,
             int leaderEpoch,

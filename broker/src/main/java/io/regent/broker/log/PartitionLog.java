@@ -132,7 +132,7 @@ public final class PartitionLog {
     }
 
     /**
-     * Checks the records, gives them offsets and appends them. The bytes of {@code records} may be changed.
+     * Checks the records, gives them offsets and appends them. The bytes of {@code records} may be changed, unless they are refused.
      *
      * @param guard what {@link LogProducers#startVerification} gave, for transactional records
      * @return the offsets; those of the earlier append when an idempotent producer repeats itself

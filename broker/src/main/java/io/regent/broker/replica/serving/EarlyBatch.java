@@ -31,8 +31,6 @@ final class EarlyBatch extends DelayedOperation<Boolean> {
         this.records = MemoryRecords.readableRecords(
                 ByteBuffer.allocate(refused.sizeInBytes()).put(refused.buffer()).flip());
         this.batch = records.batches().iterator().next();
-        // The refused append may have given it offsets already. A batch that a client sends begins at 0.
-        batch.setLastOffset(batch.lastOffset() - batch.baseOffset());
     }
 
     MemoryRecords records() {

@@ -40,6 +40,7 @@ public final class Partition {
     private final PartitionContext context;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final IsrProposals isrChanges;
+    private final FetcherFence fetcherFence = new FetcherFence();
     private final PartitionListeners listeners = new PartitionListeners();
 
     private volatile Optional<PartitionLog> log = Optional.empty();
@@ -63,6 +64,11 @@ public final class Partition {
 
     public Optional<PartitionLog> log() {
         return log;
+    }
+
+    /** A fetcher takes the lock of the fence before that of the partition. */
+    public FetcherFence fetcherFence() {
+        return fetcherFence;
     }
 
     /** The log, if this broker leads the partition. */

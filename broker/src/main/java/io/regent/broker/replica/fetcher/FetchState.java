@@ -8,6 +8,7 @@ import org.apache.kafka.common.record.RecordBatch;
 /**
  * How far a follower has fetched one partition. Immutable.
  *
+ * @param assignment the number under which the fetcher got the partition
  * @param offset of the next record; {@link #NOT_STARTED} until the end of its log was read
  * @param lastFetchedEpoch the leader epoch of the last record held, by which the leader detects a diverged log
  * @param failures consecutive failed fetches
@@ -17,6 +18,7 @@ import org.apache.kafka.common.record.RecordBatch;
 record FetchState(
         Optional<Uuid> topicId,
         int leaderEpoch,
+        long assignment,
         long offset,
         Optional<Integer> lastFetchedEpoch,
         int failures,
@@ -26,10 +28,11 @@ record FetchState(
     private static final long NOT_STARTED = -1;
     private static final long UNKNOWN_LAG = -1;
 
-    static FetchState of(FetchTarget target) {
+    static FetchState of(FetchTarget target, long assignment) {
         return new FetchState(
                 target.topicId(),
                 target.leaderEpoch(),
+                assignment,
                 NOT_STARTED,
                 Optional.empty(),
                 0,
@@ -74,12 +77,12 @@ record FetchState(
     }
 
     FetchState at(long nextOffset, Optional<Integer> epoch) {
-        return new FetchState(topicId, leaderEpoch, nextOffset, epoch, 0, 0, lag);
+        return new FetchState(topicId, leaderEpoch, assignment, nextOffset, epoch, 0, 0, lag);
     }
 
     /** @param againMs when it may be tried again */
     FetchState failed(long againMs) {
-        return new FetchState(topicId, leaderEpoch, offset, lastFetchedEpoch, failures + 1, againMs, lag);
+        return new FetchState(topicId, leaderEpoch, assignment, offset, lastFetchedEpoch, failures + 1, againMs, lag);
     }
 
     /** After a fetch whose response had the leader's high watermark. */
@@ -87,6 +90,7 @@ record FetchState(
         return new FetchState(
                 topicId,
                 leaderEpoch,
+                assignment,
                 offset,
                 lastFetchedEpoch,
                 failures,

@@ -148,9 +148,9 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     @Override
-    public void assign(Map<TopicPartition, FetchTarget> targets) {
+    public void assign(Map<TopicPartition, FetchTarget> targets, long assignment) {
         change(true, () -> {
-            targets.forEach(this::begin);
+            targets.forEach((partition, target) -> begin(partition, target, assignment));
             assignedMs = context.time().milliseconds();
         });
     }
@@ -169,10 +169,11 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         leader.wakeup();
     }
 
-    private void begin(TopicPartition topicPartition, FetchTarget target) {
+    private void begin(TopicPartition topicPartition, FetchTarget target, long assignment) {
         partitions
                 .apply(topicPartition)
-                .ifPresentOrElse(replica -> followed.add(replica, target), () -> followed.remove(topicPartition));
+                .ifPresentOrElse(
+                        replica -> followed.add(replica, target, assignment), () -> followed.remove(topicPartition));
     }
 
     @Override

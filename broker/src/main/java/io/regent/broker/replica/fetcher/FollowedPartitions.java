@@ -78,13 +78,13 @@ final class FollowedPartitions {
     }
 
     /** Follows the replica from the end of its log, unless it is followed in that leader epoch already. */
-    void add(Partition replica, FetchTarget target) {
+    void add(Partition replica, FetchTarget target, long assignment) {
         Followed known = all.get(replica.topicPartition());
         if (known != null && known.replica.equals(replica) && known.state.isFor(target)) {
             return;
         }
         remove(replica.topicPartition());
-        Followed followed = new Followed(replica, added++, FetchState.of(target));
+        Followed followed = new Followed(replica, added++, FetchState.of(target, assignment));
         all.put(replica.topicPartition(), followed);
         classify(followed);
         pause(followed);

@@ -15,28 +15,29 @@ import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 
 /**
  * Appends to and truncates one partition's log as a follower, in one leader epoch. Any thread may use it. Each of its
- * methods throws {@link FencedLeaderEpochException} when the replica has left that epoch, and has done nothing then.
+ * methods throws {@link FencedLeaderEpochException} when the replica has left that epoch or a later assignment has taken it
+ * over, and has done nothing then.
+ *
+ * @param assignment see {@link io.regent.broker.replica.FetcherFence}
  */
-public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch) {
-
-    /** The result of an append, and whether the high watermark here changed. */
-    record Replicated(LogAppendInfo info, boolean highWatermarkChanged) {}
+public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch, long assignment) {
 
     /**
      * Appends records from the leader, and takes over its high watermark and log start. It stops before the first batch
      * of a newer leader epoch: a leader that was replaced while it built the response may have sent records that it got
      * as a follower.
      */
-    public Replicated replicate(MemoryRecords records, long leaderHighWatermark, long leaderLogStart) {
+    public LogAppendInfo replicate(MemoryRecords records, long leaderHighWatermark, long leaderLogStart) {
         return whileFollowing(log -> {
             LogAppendInfo info = FollowerAppend.append(log, records, leaderEpoch, this::restartAt);
             // Both take the log's lock, so they are called only for a change.
-            boolean changed = Math.min(leaderHighWatermark, log.logEndOffset()) != log.highWatermark()
-                    && log.maybeUpdateHighWatermark(leaderHighWatermark).isPresent();
+            if (Math.min(leaderHighWatermark, log.logEndOffset()) != log.highWatermark()) {
+                log.maybeUpdateHighWatermark(leaderHighWatermark);
+            }
             if (leaderLogStart > log.logStartOffset()) {
                 log.maybeIncrementLogStartOffset(leaderLogStart, LogStartOffsetIncrementReason.LeaderOffsetIncremented);
             }
-            return new Replicated(info, changed);
+            return info;
         });
     }
 
@@ -64,7 +65,12 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch)
         return partition.topicPartition();
     }
 
-    private <T> T whileFollowing(Function<PartitionLog, T> work) {
+    /** Runs work during which the replica keeps its role and its directory, and no other fetcher writes. Calls may be nested. */
+    <T> T whileFollowing(Function<PartitionLog, T> work) {
+        return partition.fetcherFence().step(assignment, () -> inLeaderEpoch(work));
+    }
+
+    private <T> T inLeaderEpoch(Function<PartitionLog, T> work) {
         return partition.underRead(() -> {
             if (partition.isLeader()
                     || partition.leaderEpoch() != leaderEpoch

@@ -6,7 +6,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Fetches partitions from one broker on a thread of its own. Any thread may call it; only the last method waits. */
 interface PartitionFetcher {
-    void assign(Map<TopicPartition, FetchTarget> targets);
+    /** @param assignment higher than that of every earlier call, on any fetcher of this broker */
+    void assign(Map<TopicPartition, FetchTarget> targets, long assignment);
 
     void remove(Collection<TopicPartition> partitions);
 

@@ -5,6 +5,7 @@ import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
@@ -23,7 +24,7 @@ import org.slf4j.event.Level;
 /**
  * Applies a leader's Fetch response for one partition to the follower's log: appends, truncates, or restarts at another
  * offset. Called by one fetcher thread, to which it never throws. It does not change a replica that has left the leader
- * epoch of the fetch.
+ * epoch of the fetch, or that another fetcher has taken over.
  */
 record PartitionReplication(LeaderEndpoint leader, PartitionContext context, ExponentialBackoff backoff) {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReplication.class);
@@ -44,22 +45,42 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
 
     /**
      * Begins to follow. A log without leader epochs can be compared with the leader's only up to the high watermark, so
-     * it is truncated there.
+     * it is truncated there. That happens once in a leader epoch: afterwards the leader counts on the records fetched.
      *
      * @return where to fetch next, or when to try again
      */
     FetchState begin(Partition partition, FetchState state) {
-        return guarded(partition, state, () -> {
-            PartitionLog log = partition.log().orElseThrow(partition::notLeader);
-            if (log.latestEpoch().isEmpty() && log.logEndOffset() > log.highWatermark()) {
-                ownLog(partition, state.leaderEpoch()).truncateTo(log.highWatermark());
-            }
-            return state.atEndOf(log);
-        });
+        FollowerLog own = ownLog(partition, state);
+        return guarded(
+                partition,
+                state,
+                () -> own.whileFollowing(log -> {
+                    partition.fetcherFence().prepareOnce(state.leaderEpoch(), () -> {
+                        if (log.latestEpoch().isEmpty() && log.logEndOffset() > log.highWatermark()) {
+                            own.truncateTo(log.highWatermark());
+                        }
+                    });
+                    return state.atEndOf(log);
+                }));
     }
 
-    private FollowerLog ownLog(Partition partition, int leaderEpoch) {
-        return new FollowerLog(partition, context.logs(), leaderEpoch);
+    private FollowerLog ownLog(Partition partition, FetchState state) {
+        return new FollowerLog(partition, context.logs(), state.leaderEpoch(), state.assignment());
+    }
+
+    /** Checks that the log still ends at the fetched offset, changes it and reads its new end, all as its only writer. */
+    private FetchState change(Partition partition, FetchState state, Function<PartitionLog, FetchState> work) {
+        return ownLog(partition, state).whileFollowing(log -> {
+            if (log.logEndOffset() == state.offset()) {
+                return work.apply(log);
+            }
+            LOG.warn(
+                    "{} was fetched at offset {}, but the local log ends at {}; discarding the response",
+                    partition,
+                    state.offset(),
+                    log.logEndOffset());
+            return state.atEndOf(log);
+        });
     }
 
     /** @return where to fetch next, or when to try again */
@@ -69,8 +90,8 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             return switch (error) {
                 case NONE ->
                     FetchResponse.isDivergingEpoch(data)
-                            ? truncate(partition, state, data.divergingEpoch())
-                            : append(partition, state, data);
+                            ? change(partition, state, log -> truncate(partition, log, state, data.divergingEpoch()))
+                            : appendAndWakeReaders(partition, state, data);
                 case OFFSET_OUT_OF_RANGE -> restart(partition, state);
                 // The leader has a newer epoch, and LeaderAndIsr with that epoch is on its way to this broker: retry
                 // rarely.
@@ -87,7 +108,8 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         try {
             return step.take();
         } catch (FencedLeaderEpochException e) {
-            LOG.debug("Dropped a fetch response for {}: the partition has a newer leader epoch", partition, e);
+            LOG.debug(
+                    "Dropped a fetch response for {}: the partition has a newer leader epoch or fetcher", partition, e);
         } catch (Throwable e) {
             // Logged once, however often it is repeated. After a failure of the log directory the partition is removed
             // from its fetcher.
@@ -130,30 +152,29 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         return paused(state);
     }
 
-    private FetchState append(Partition partition, FetchState state, FetchResponseData.PartitionData data) {
-        PartitionLog log = partition.log().orElseThrow(partition::notLeader);
-        if (log.logEndOffset() != state.offset()) {
-            // Usual when the replica has got another role while the fetch was under way.
-            LOG.atLevel(partition.leaderEpoch() == state.leaderEpoch() ? Level.WARN : Level.DEBUG)
-                    .log(
-                            "{} was fetched at offset {}, but the local log ends at {}; discarding the response",
-                            partition,
-                            state.offset(),
-                            log.logEndOffset());
-            return state.atEndOf(log);
-        }
-        MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(data);
-        FollowerLog.Replicated replicated =
-                ownLog(partition, state.leaderEpoch()).replicate(records, data.highWatermark(), data.logStartOffset());
-        if (replicated.highWatermarkChanged()) {
+    private FetchState appendAndWakeReaders(
+            Partition partition, FetchState state, FetchResponseData.PartitionData data) {
+        long before = highWatermark(partition);
+        FetchState next = change(partition, state, log -> append(partition, log, state, data));
+        if (highWatermark(partition) != before) {
             // Consumers may read from a follower too (KIP-392).
             context.operations().checkFetches(partition.topicPartition());
         }
+        return next;
+    }
+
+    private static long highWatermark(Partition partition) {
+        return partition.log().map(PartitionLog::highWatermark).orElse(FetchResponse.INVALID_HIGH_WATERMARK);
+    }
+
+    private FetchState append(
+            Partition partition, PartitionLog log, FetchState state, FetchResponseData.PartitionData data) {
+        MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(data);
+        LogAppendInfo info = ownLog(partition, state).replicate(records, data.highWatermark(), data.logStartOffset());
         if (records.sizeInBytes() > 0) {
             context.throttles().fetched(log, records.sizeInBytes());
             context.traffic().replicated(records.sizeInBytes(), partition.isAdding(context.brokerId()));
         }
-        LogAppendInfo info = replicated.info();
         if (info.validBytes() <= 0) {
             FetchState same = state.at(log.logEndOffset(), state.lastFetchedEpoch());
             return records.sizeInBytes() == 0
@@ -170,8 +191,8 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         return state.at(info.lastOffset() + 1, epoch).withLeaderHighWatermark(data.highWatermark());
     }
 
-    private FetchState truncate(Partition partition, FetchState state, FetchResponseData.EpochEndOffset diverging) {
-        PartitionLog log = partition.log().orElseThrow(partition::notLeader);
+    private FetchState truncate(
+            Partition partition, PartitionLog log, FetchState state, FetchResponseData.EpochEndOffset diverging) {
         OffsetAndEpoch leaderEnd = new OffsetAndEpoch(diverging.endOffset(), diverging.epoch());
         long offset = Truncation.offset(
                 leaderEnd, log.endOffsetForEpoch(diverging.epoch()), log.logEndOffset(), state.offset());
@@ -189,7 +210,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
                     offset,
                     log.highWatermark());
         }
-        ownLog(partition, state.leaderEpoch()).truncateTo(offset);
+        ownLog(partition, state).truncateTo(offset);
         return pausedIfStuck(
                 partition,
                 state,
@@ -202,9 +223,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
      * retention).
      */
     private FetchState restart(Partition partition, FetchState state) throws IOException {
-        PartitionLog log = partition.log().orElseThrow(partition::notLeader);
         TopicPartition topicPartition = partition.topicPartition();
-        long end = log.logEndOffset();
         long leaderEnd;
         long leaderStart;
         try {
@@ -213,16 +232,23 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         } catch (ApiException e) {
             return refused(partition, state, Errors.forException(e));
         }
+        return change(partition, state, log -> fitInto(partition, log, state, leaderStart, leaderEnd));
+    }
+
+    private FetchState fitInto(
+            Partition partition, PartitionLog log, FetchState state, long leaderStart, long leaderEnd) {
+        TopicPartition topicPartition = partition.topicPartition();
+        long end = log.logEndOffset();
         if (leaderEnd < end) {
             LOG.warn("Truncating {} from {} to the leader's log end offset {}", topicPartition, end, leaderEnd);
-            ownLog(partition, state.leaderEpoch()).truncateTo(leaderEnd);
+            ownLog(partition, state).truncateTo(leaderEnd);
         } else if (leaderStart > end) {
             LOG.warn(
                     "Restarting {} with an empty log at the leader's log start offset {}: the local log ended at {}",
                     topicPartition,
                     leaderStart,
                     end);
-            ownLog(partition, state.leaderEpoch()).truncateFullyAndStartAt(leaderStart);
+            ownLog(partition, state).truncateFullyAndStartAt(leaderStart);
         }
         return pausedIfStuck(
                 partition,

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Spreads the followed partitions over fetcher threads: num.replica.fetchers for each broker fetched from, so that a
  * dead or slow broker delays nothing that comes from others. Any thread may call it; it never waits for a fetcher. When
- * a former fetcher still has records, the partition refuses them by their leader epoch.
+ * a former fetcher still has a response, the partition's {@link io.regent.broker.replica.FetcherFence} refuses it.
  */
 public final class ReplicaFetchers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetchers.class);
@@ -43,6 +43,7 @@ public final class ReplicaFetchers implements AutoCloseable {
 
     private final Map<TopicPartition, FetchTarget> waiting = new HashMap<>();
     private int fetchersPerBroker;
+    private long assignments;
     private boolean closed;
 
     public ReplicaFetchers(int fetchersPerBroker, FetcherFactory factory) {
@@ -79,7 +80,7 @@ public final class ReplicaFetchers implements AutoCloseable {
 
     private void assign(Key key, Map<TopicPartition, FetchTarget> batch) {
         try {
-            fetchers.computeIfAbsent(key, this::start).assign(batch);
+            fetchers.computeIfAbsent(key, this::start).assign(batch, ++assignments);
         } catch (Throwable e) {
             // For example, no thread could be started. These partitions wait as if the leader's address were not known.
             LOG.error("Failed to start fetching {} partitions from {}; will retry", batch.size(), key.source, e);

@@ -270,7 +270,7 @@ class ControlRequestProcessorTest {
     @Test
     void anyReplicaListsItsProducers() {
         broker.leaderAndIsr(state(2, 1, 10, List.of(2)));
-        new FollowerLog(partition(), broker.logs, 1)
+        new FollowerLog(partition(), broker.logs, 1, Long.MAX_VALUE)
                 .replicate(
                         MemoryRecords.withIdempotentRecords(
                                 0L, Compression.NONE, 77L, (short) 3, 0, 1, new SimpleRecord("a".getBytes(UTF_8))),

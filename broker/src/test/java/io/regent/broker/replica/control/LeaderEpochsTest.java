@@ -54,7 +54,7 @@ class LeaderEpochsTest {
         broker.leaderAndIsr(state(2, leaderEpoch, leaderEpoch * 10, List.of(1, 2)));
         broker.logs.truncateTo(Map.of(PARTITION, 0L));
         for (String value : values) {
-            new FollowerLog(partition(), broker.logs, leaderEpoch)
+            new FollowerLog(partition(), broker.logs, leaderEpoch, Long.MAX_VALUE)
                     .replicate(TestRecords.batch(partition().log().orElseThrow(), leaderEpoch, value), 100, 0);
         }
     }

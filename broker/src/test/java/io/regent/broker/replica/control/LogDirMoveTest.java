@@ -230,7 +230,7 @@ class LogDirMoveTest {
         broker.leaderAndIsr(state(2, 2, 20, List.of(1, 2)));
         Partition partition = broker.replicas.partitions().find(PARTITION).orElseThrow();
 
-        new FollowerLog(partition, broker.logs, 2).truncateTo(0);
+        new FollowerLog(partition, broker.logs, 2, Long.MAX_VALUE).truncateTo(0);
         assertThat(copy().logEndOffset()).isZero();
         lift();
 

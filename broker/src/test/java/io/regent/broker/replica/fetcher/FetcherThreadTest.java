@@ -60,7 +60,8 @@ class FetcherThreadTest {
             Thread thread = Thread.ofPlatform().start(fetcher);
 
             fetcher.assign(
-                    Map.of(PARTITION, new FetchTarget(Optional.of(server.node()), 1, 5, partition.topicId(), false)));
+                    Map.of(PARTITION, new FetchTarget(Optional.of(server.node()), 1, 5, partition.topicId(), false)),
+                    1);
 
             await().atMost(Duration.ofSeconds(20))
                     .until(() -> partition.log().orElseThrow().logEndOffset() == 1);

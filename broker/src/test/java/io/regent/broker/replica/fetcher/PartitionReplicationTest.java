@@ -7,6 +7,7 @@ import static io.regent.broker.replica.control.TestRecords.batch;
 import static io.regent.broker.replica.control.TestRecords.values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -21,6 +22,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -72,8 +75,14 @@ class PartitionReplicationTest {
                 FetcherThread.spares(follower.context, follower.replicas.partitions()),
                 follower.context);
         replication = new PartitionReplication(endpoint, follower.context, new ExponentialBackoff(10, 2, 1_000, 0));
-        beginning = replication.begin(
-                partition, FetchState.of(new FetchTarget(Optional.of(node), 1, EPOCH, partition.topicId(), false)));
+        beginning = begin(EPOCH, 1);
+    }
+
+    private FetchState begin(int leaderEpoch, long assignment) {
+        return replication.begin(
+                partition,
+                FetchState.of(
+                        new FetchTarget(Optional.empty(), 1, leaderEpoch, partition.topicId(), false), assignment));
     }
 
     @AfterEach
@@ -174,7 +183,7 @@ class PartitionReplicationTest {
     void aLogStartIsReportedWhateverMovedIt() {
         FollowerSession session = new FollowerSession(1_000);
         FollowedPartitions followed = new FollowedPartitions(session, replication, follower.context.throttles());
-        followed.add(partition, new FetchTarget(Optional.empty(), 1, EPOCH, partition.topicId(), true));
+        followed.add(partition, new FetchTarget(Optional.empty(), 1, EPOCH, partition.topicId(), true), 1);
         followed.prepare(0);
 
         followed.apply(new FollowerSession.Fetched(
@@ -216,15 +225,50 @@ class PartitionReplicationTest {
     }
 
     @Test
-    void aLogWithoutEpochsIsTruncatedToItsHighWatermark() {
+    void aLogWithoutEpochsIsTruncatedToItsHighWatermarkOnlyInANewLeaderEpoch() {
         replication.apply(partition, beginning, answer(batch(0, EPOCH, "a")).setHighWatermark(1));
         PartitionLog log = partition.log().orElseThrow();
         log.appendAsFollower(MemoryRecords.withRecords(
                 RecordBatch.MAGIC_VALUE_V1, 1, Compression.NONE, new SimpleRecord("old".getBytes(UTF_8))));
+        assertThat(begin(EPOCH, 2).offset()).isEqualTo(2);
 
-        FetchState begun = replication.begin(partition, beginning);
+        follower.leaderAndIsr(state(1, EPOCH + 1, 60, List.of(1)));
+        FetchState begun = begin(EPOCH + 1, 3);
 
         assertThat(values(log)).containsExactly("a");
         assertThat(begun.offset()).isEqualTo(1);
+    }
+
+    @Test
+    void aFormerFetcherOfTheSameEpochChangesNothing() {
+        FetchState former = replication.apply(partition, beginning, answer(batch(0, EPOCH - 1, "diverged")));
+        PartitionData diverging = answer();
+        diverging.divergingEpoch().setEpoch(EPOCH - 1).setEndOffset(0);
+        FetchState truncated = replication.apply(partition, begin(EPOCH, 2), diverging);
+        // The log ends at the former fetcher's offset again, so the offset cannot tell the two apart.
+        replication.apply(partition, truncated, answer(batch(0, EPOCH, "acknowledged")));
+
+        replication.begin(partition, former);
+        for (PartitionData stale :
+                List.of(diverging, answer(Errors.OFFSET_OUT_OF_RANGE), answer(batch(1, EPOCH, "late")))) {
+            replication.apply(partition, former, stale);
+            assertThat(values(partition.log().orElseThrow())).containsExactly("acknowledged");
+        }
+    }
+
+    @Test
+    void aNewFetcherBeginsWhereTheStepUnderWayEnds() throws Exception {
+        replication.apply(partition, beginning, answer(batch(0, EPOCH, "a")));
+        FollowerLog former = new FollowerLog(partition, follower.context.logs(), EPOCH, 1);
+        FutureTask<FetchState> begun = new FutureTask<>(() -> begin(EPOCH, 2));
+
+        former.whileFollowing(log -> {
+            Thread next = Thread.ofPlatform().start(begun);
+            await().until(() -> next.getState() == Thread.State.BLOCKED || begun.isDone());
+            former.truncateTo(0);
+            return log;
+        });
+
+        assertThat(begun.get(20, TimeUnit.SECONDS).offset()).isZero();
     }
 }

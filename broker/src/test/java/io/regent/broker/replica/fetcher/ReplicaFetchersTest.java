@@ -35,9 +35,11 @@ class ReplicaFetchersTest {
 
     private static final class FakeFetcher implements PartitionFetcher {
         private final Set<TopicPartition> fetched = new HashSet<>();
+        private long lastAssignment;
 
         @Override
-        public void assign(Map<TopicPartition, FetchTarget> targets) {
+        public void assign(Map<TopicPartition, FetchTarget> targets, long assignment) {
+            lastAssignment = assignment;
             fetched.addAll(targets.keySet());
         }
 
@@ -107,6 +109,7 @@ class ReplicaFetchersTest {
 
         assertThat(started.get("a").fetched).isEmpty();
         assertThat(started.get("b").fetched).containsExactly(ORDERS);
+        assertThat(started.get("b").lastAssignment).isGreaterThan(started.get("a").lastAssignment);
     }
 
     @Test

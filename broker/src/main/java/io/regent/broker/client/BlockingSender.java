@@ -91,7 +91,7 @@ public final class BlockingSender implements AutoCloseable {
 
     /**
      * @param name the client id
-     * @param timeoutMs for one request, including the time to connect
+     * @param timeoutMs how long a request may last without a byte being sent or received
      */
     public BlockingSender(String name, OutgoingSecurity security, int timeoutMs, Time time) {
         this(name, security, timeoutMs, SocketSettings.within(timeoutMs), time);
@@ -205,6 +205,11 @@ public final class BlockingSender implements AutoCloseable {
     boolean isConnected(Node node) {
         Peer peer = peers.get(node.id());
         return peer != null && peer.connection != null && peer.isAt(node);
+    }
+
+    /** Whether a part of the awaited response has arrived. An {@link Interruption} may ask this. */
+    public boolean isReceiving() {
+        return waiter.isReceiving();
     }
 
     /** Makes a wait check its interruption now. Does nothing after {@link #close}. */

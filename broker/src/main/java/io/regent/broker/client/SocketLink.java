@@ -73,7 +73,11 @@ final class SocketLink implements Link {
 
     /** Writes what the socket takes without a wait. */
     int writeNow(ByteBuffer bytes) throws IOException {
-        return channel.write(bytes);
+        int count = channel.write(bytes);
+        if (count > 0) {
+            waiter.onSent();
+        }
+        return count;
     }
 
     @Override
@@ -90,6 +94,9 @@ final class SocketLink implements Link {
         int count = channel.read(into);
         if (count < 0) {
             throw new EOFException("the broker closed the connection");
+        }
+        if (count > 0) {
+            waiter.onReceived();
         }
         drained = into.hasRemaining();
         return count;

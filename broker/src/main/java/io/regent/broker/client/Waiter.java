@@ -23,6 +23,11 @@ final class Waiter implements AutoCloseable {
     private Interruption interruption = Interruption.NONE;
     private long deadlineMs;
 
+    /** Whether bytes have moved since the last wait, which starts the timeout again. */
+    private boolean progressed;
+
+    private boolean receiving;
+
     /** The only key with an interest. It keeps it between requests, since a change costs a system call. */
     private SelectionKey watched;
 
@@ -41,6 +46,23 @@ final class Waiter implements AutoCloseable {
         node = to;
         interruption = until;
         deadlineMs = nowMs + timeoutMs;
+        progressed = false;
+        receiving = false;
+    }
+
+    void onSent() {
+        progressed = true;
+        receiving = false;
+    }
+
+    void onReceived() {
+        progressed = true;
+        receiving = true;
+    }
+
+    /** Whether bytes have arrived since the last ones were sent. */
+    boolean isReceiving() {
+        return receiving;
     }
 
     SelectionKey register(SocketChannel channel) throws IOException {
@@ -61,6 +83,10 @@ final class Waiter implements AutoCloseable {
         }
         watched = key.interestOps(operation);
         long startMs = time.milliseconds();
+        if (progressed) {
+            progressed = false;
+            deadlineMs = startMs + timeoutMs;
+        }
         for (long nowMs = startMs; nowMs - startMs < maxWaitMs; nowMs = time.milliseconds()) {
             if (selector.select(ready -> {}, Math.min(remainingMs(nowMs), maxWaitMs - (nowMs - startMs))) > 0) {
                 return true;

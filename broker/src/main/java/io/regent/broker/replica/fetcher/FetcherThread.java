@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * may wait at the leader for data. When partitions are assigned meanwhile, it is abandoned and sent again with them,
  * since writes with acks=all to a new leader wait for its followers. The wait also ends when a failed partition is due
  * for a retry.
+ *
+ * <p>Only a wait is abandoned, never a response that has begun to arrive. The fetch that replaces it is a brief one, which is not
+ * abandoned either. So replication advances however slow the link or the leader's disk is, and however often partitions are assigned.
  */
 public final class FetcherThread implements PartitionFetcher, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(FetcherThread.class);
@@ -49,7 +52,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
 
     /**
      * Partitions are often assigned in several batches, and each abandoned fetch costs a new connection and session. So
-     * for this long after an assignment fetches wait only briefly, and are not abandoned unless they take that long.
+     * for this long after an assignment fetches wait only briefly, and are not abandoned.
      */
     private static final long UNSETTLED_MS = 500;
 
@@ -217,9 +220,8 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         }
         boolean brief = nowMs - assignedMs < UNSETTLED_MS;
         long waitMs = Math.min(followed.untilNextRetryMs(nowMs), brief ? briefWaitMs(nowMs) : Long.MAX_VALUE);
-        long graceEndsMs = nowMs + (brief ? UNSETTLED_MS : GRACE_MS);
         try {
-            apply(leader.fetch(session, waitMs, () -> remainingMs(graceEndsMs)));
+            apply(leader.fetch(session, waitMs, () -> remainingMs(brief, nowMs + GRACE_MS)));
         } catch (BlockingSender.AbandonedException e) {
             session.reset();
             LOG.debug("Abandoned a fetch from {}", leader.node());
@@ -292,12 +294,12 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     /** How long the fetch under way may still wait for its response. */
-    private long remainingMs(long graceEndsMs) {
+    private long remainingMs(boolean brief, long graceEndsMs) {
         if (closed) {
             return 0;
         }
         synchronized (this) {
-            if (!assignedMeanwhile) {
+            if (!assignedMeanwhile || brief || leader.isReceiving()) {
                 return Long.MAX_VALUE;
             }
         }

@@ -61,6 +61,11 @@ final class LeaderEndpoint implements AutoCloseable {
         return best;
     }
 
+    /** Whether a part of the response to the fetch under way has arrived. */
+    boolean isReceiving() {
+        return sender.isReceiving();
+    }
+
     void wakeup() {
         sender.wakeup();
     }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -25,8 +26,11 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two brokers over sockets, with logs on disk; the test plays the controller. */
 class ReplicationTest {
@@ -300,5 +304,51 @@ class ReplicationTest {
         one.leaderAndIsr(state(1, 2, 20, List.of(1, 2)).setReplicas(List.of(1, 2)));
 
         awaitSame(one, two);
+    }
+
+    /** With the longer delay, as of a leader's cold disk, several assignments come before the first byte of each response. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 700})
+    @Tag("thorough")
+    void aFollowerOnASlowLinkAdvancesWhilePartitionsAreAssigned(int delayMs) throws Exception {
+        try (SlowLink link = new SlowLink(serverOne.node(), delayMs)) {
+            two.announce(List.of(link.node(), serverTwo.node()));
+            elect(1, 1, 1, 2);
+            append(one, "x".repeat(900_000));
+
+            assignUntilReplicated();
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aResponseThatIsArrivingIsNotAbandonedForAnAssignment() throws Exception {
+        stop();
+        start(60_000);
+        try (SlowLink link = new SlowLink(serverOne.node(), 100)) {
+            two.announce(List.of(link.node(), serverTwo.node()));
+            elect(1, 1, 1, 2);
+            await().atMost(TIMEOUT).until(() -> serverOne.lastWaitMs == 60_000);
+            append(one, "x".repeat(1_000_000));
+            await().atMost(TIMEOUT).until(() -> link.deliveredBytes.get() > 400_000);
+
+            assignUntilReplicated();
+
+            assertThat(link.deliveredBytes).hasValueLessThan(1_400_000);
+        }
+    }
+
+    private void assignUntilReplicated() {
+        AtomicInteger epoch = new AtomicInteger();
+        await().atMost(TIMEOUT).until(() -> {
+            if (log(two).logEndOffset() == 1) {
+                return true;
+            }
+            var other = state(1, epoch.incrementAndGet(), epoch.get(), List.of(1, 2))
+                    .setPartitionIndex(1);
+            one.leaderAndIsr(other);
+            two.leaderAndIsr(other);
+            return false;
+        });
     }
 }

@@ -23,7 +23,7 @@ import org.apache.kafka.storage.internals.log.LogSegment;
  * What a read of a log returns: a range of a segment. It holds no bytes; they are taken from the {@link TailCache} or the file when they are
  * sent. Immutable; any thread.
  *
- * <p>After a truncation, other records may be appended at the same positions. So a slice is valid only until its log is truncated.
+ * <p>After a truncation, other records may be appended at the same positions. So a slice is valid only until its log is truncated below the slice's end.
  */
 public final class LogSlice extends AbstractRecords {
     /** A read that takes longer than this did not come from the page cache. */
@@ -64,7 +64,7 @@ public final class LogSlice extends AbstractRecords {
 
     /** Makes no system call. */
     public void requireUntruncated() throws IOException {
-        if (store.truncations() != truncations) {
+        if (!store.isIntact(truncations, segment, position + size)) {
             throw truncated();
         }
     }
@@ -101,10 +101,11 @@ public final class LogSlice extends AbstractRecords {
 
     /**
      * Waits until old records are in the page cache, so that the network thread that sends them need not wait for the disk. Passing them to /dev/null copies
-     * nothing, but still costs a fifth of sending them. So the last byte is tried first.
+     * nothing, but still costs a fifth of sending them. So the last byte is tried first. Near the log's end that proves nothing, since an append
+     * brings the last page into the cache without those before it.
      */
     public void load() {
-        if (size == 0 || store.isNearEnd(segment, position)) {
+        if (size == 0 || store.isRecent(segment, position)) {
             return;
         }
         FileChannel file = segment.log().channel();
@@ -112,7 +113,7 @@ public final class LogSlice extends AbstractRecords {
             ByteBuffer last = ByteBuffer.allocate(1);
             long beganNs = System.nanoTime();
             file.read(last, position + size - 1L);
-            if (System.nanoTime() - beganNs > PAGE_CACHE_NS) {
+            if (System.nanoTime() - beganNs > PAGE_CACHE_NS || store.isNearEnd(segment, position + size)) {
                 discard(file);
             }
         });

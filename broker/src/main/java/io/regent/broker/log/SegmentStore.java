@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class SegmentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
 
-    /** Readers that keep up are not further behind than this, and the page cache still has what they read. */
+    /** Readers that keep up are not further behind than this. */
     private static final int NEAR_END_BYTES = 16 * 1024 * 1024;
 
     private final TopicPartition topicPartition;
@@ -47,6 +48,8 @@ public final class SegmentStore {
     private volatile long lastFlushMs;
     private volatile int truncations;
     private volatile SegmentTail tail;
+    private volatile TruncationPoints truncationPoints = TruncationPoints.NONE;
+    private volatile RecentAppends recent = RecentAppends.NONE;
 
     SegmentStore(File dir, LogConfig config, LogSegments segments, LogEnvironment environment, LoadedLog loaded) {
         this.topicPartition = LogDirNames.parse(dir);
@@ -129,6 +132,12 @@ public final class SegmentStore {
         return truncations;
     }
 
+    /** Whether no truncation since the given count has touched a segment's bytes up to a position. */
+    boolean isIntact(int sinceTruncations, LogSegment segment, int endPosition) {
+        return truncations == sinceTruncations
+                || truncationPoints.spare(sinceTruncations, segment.baseOffset(), endPosition);
+    }
+
     void raiseRecoveryPoint(long offset) {
         recoveryPoint = Math.max(recoveryPoint, offset);
     }
@@ -194,7 +203,12 @@ public final class SegmentStore {
         return tail;
     }
 
-    /** Whether a position was written so recently that reading it is unlikely to wait for the disk. */
+    /** Whether all from a position on was written so recently that reading it does not wait for the disk. */
+    boolean isRecent(LogSegment segment, int position) {
+        return recent.covers(segment.baseOffset(), position, environment.time().hiResClockMs());
+    }
+
+    /** Whether a position is among the last that were written, however long ago. */
     boolean isNearEnd(LogSegment segment, int position) {
         LogOffsetMetadata now = end;
         return segment.baseOffset() == now.segmentBaseOffset
@@ -203,6 +217,8 @@ public final class SegmentStore {
 
     /** Moves the log end past records that were written to the active segment. */
     void appended(long lastOffset, MemoryRecords records) {
+        RecentAppends before = recent;
+        recent = before.afterAppendAt(end, environment.time().hiResClockMs());
         LogSegment active = tail.segment();
         tail.appended(endOffset(), active.size() - records.sizeInBytes(), records.buffer());
         end = new LogOffsetMetadata(lastOffset + 1, active.baseOffset(), active.size());
@@ -294,7 +310,9 @@ public final class SegmentStore {
 
     /** @return the segments that are gone altogether */
     List<LogSegment> truncateTo(long targetOffset) throws IOException {
-        invalidateSlices();
+        LogSegment last = segments.floorSegment(targetOffset).orElseThrow();
+        LogOffsetPosition firstRemoved = last.translateOffset(targetOffset);
+        beginTruncation(last.baseOffset(), firstRemoved == null ? last.size() : firstRemoved.position);
         List<LogSegment> gone = List.copyOf(segments.filter(segment -> segment.baseOffset() > targetOffset));
         remove(gone);
         active().truncateTo(targetOffset);
@@ -305,7 +323,7 @@ public final class SegmentStore {
     /** Empties the log and lets it begin at {@code newOffset}. @return the segments that are gone */
     List<LogSegment> truncateFullyAndStartAt(long newOffset) throws IOException {
         requireOpen();
-        invalidateSlices();
+        beginTruncation(Long.MIN_VALUE, 0);
         List<LogSegment> gone = List.copyOf(segments.values());
         remove(gone.subList(0, gone.size() - 1));
         replaceWithEmpty(newOffset, gone.getLast());
@@ -313,14 +331,21 @@ public final class SegmentStore {
         return gone;
     }
 
+    /** The point is published before the count changes, so that a reader who sees the new count finds it. */
+    private void beginTruncation(long segmentBaseOffset, int position) {
+        TruncationPoints before = truncationPoints;
+        truncationPoints = before.with(new TruncationPoints.Point(truncations + 2, segmentBaseOffset, position));
+        countTruncation();
+    }
+
     @SuppressWarnings("NonAtomicVolatileUpdate") // Written under the partition log's lock only.
-    private void invalidateSlices() {
+    private void countTruncation() {
         truncations++;
     }
 
     private void recordTruncation(long endOffset) {
         restartAt(endOffset);
-        invalidateSlices();
+        countTruncation();
     }
 
     /** Flushes all records below {@code offset}. Needs no lock; call {@link #markFlushed} under it afterwards. */

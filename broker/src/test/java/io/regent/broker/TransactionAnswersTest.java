@@ -82,7 +82,7 @@ class TransactionAnswersTest {
         port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         CreatableTopicCollection topics = new CreatableTopicCollection();
         topics.add(
-                new CreatableTopic().setName(ORDERS.topic()).setNumPartitions(1).setReplicationFactor((short) 1));
+                new CreatableTopic().setName(ORDERS.topic()).setNumPartitions(4).setReplicationFactor((short) 1));
         awaitNone(new CreateTopicsRequest.Builder(
                         new CreateTopicsRequestData().setTopics(topics).setTimeoutMs(TIMEOUT_MS))
                 .build());
@@ -166,6 +166,26 @@ class TransactionAnswersTest {
         assertThat(addPartitions("all", producer, LATEST_OF_CLIENTS, new TopicPartition("__consumer_offsets", 0)))
                 .containsOnlyKeys(Errors.TOPIC_AUTHORIZATION_FAILED);
         assertThat(end("all", producer, LATEST_OF_CLIENTS)).containsOnlyKeys(Errors.INVALID_TXN_STATE);
+    }
+
+    @Test
+    void addedPartitionsAreReportedInTheOrderOfTheRequest() throws Exception {
+        ProducerIdAndEpoch producer = initialize("ordered");
+        List<Integer> order = List.of(1, 2, 0, 3);
+
+        var response = (AddPartitionsToTxnResponse) call(AddPartitionsToTxnRequest.Builder.forClient(
+                        "ordered",
+                        producer.producerId,
+                        producer.epoch,
+                        order.stream()
+                                .map(index -> new TopicPartition(ORDERS.topic(), index))
+                                .toList())
+                .build(LATEST_OF_CLIENTS));
+
+        assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE);
+        assertThat(response.data().resultsByTopicV3AndBelow().find(ORDERS.topic()).resultsByPartition().stream()
+                        .map(result -> result.partitionIndex()))
+                .containsExactlyElementsOf(order);
     }
 
     /** As Flink does, whose first process may die between a flush and the commit. */

@@ -24,8 +24,10 @@ import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResultCollection;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -86,13 +88,29 @@ public record TransactionHandler(TransactionRequests transactions, GroupRequests
             CompletableFuture<Map<TopicPartition, Errors>> errors = transaction.verifyOnly()
                     ? transactions.verify(transaction.transactionalId(), producer(transaction), wanted)
                     : add(transaction, wanted, request);
-            results.add(errors.thenApply(
-                    all -> AddPartitionsToTxnResponse.resultForTransaction(transaction.transactionalId(), all)));
+            results.add(errors.thenApply(all -> inOrderOfRequest(transaction.transactionalId(), wanted, all)));
         }
         Responses.sendWhenDone(
                 CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)),
                 request,
                 done -> response(results.stream().map(CompletableFuture::join).toList(), ofBroker));
+    }
+
+    private static AddPartitionsToTxnResult inOrderOfRequest(
+            String transactionalId, Set<TopicPartition> wanted, Map<TopicPartition, Errors> errors) {
+        AddPartitionsToTxnResult result = new AddPartitionsToTxnResult().setTransactionalId(transactionalId);
+        for (TopicPartition partition : wanted) {
+            AddPartitionsToTxnTopicResult topic = result.topicResults().find(partition.topic());
+            if (topic == null) {
+                topic = new AddPartitionsToTxnTopicResult().setName(partition.topic());
+                result.topicResults().add(topic);
+            }
+            topic.resultsByPartition()
+                    .add(new AddPartitionsToTxnPartitionResult()
+                            .setPartitionIndex(partition.partition())
+                            .setPartitionErrorCode(errors.get(partition).code()));
+        }
+        return result;
     }
 
     private static boolean isOfBroker(Request addPartitions) {

@@ -120,6 +120,12 @@ public final class Request {
         return follow(responder.limits().admitMutation(this, partitions));
     }
 
+    /** Throttles the client as a quota would: its connection is not read for at least this long. Called before the response. */
+    public void throttle(int pauseMs) {
+        throttleMs = Math.max(pauseMs, remainingThrottleMs());
+        throttledAtNs = System.nanoTime();
+    }
+
     private boolean follow(TrafficLimits.Verdict verdict) {
         if (verdict.throttleMs() > 0) {
             throttledAtNs = System.nanoTime();

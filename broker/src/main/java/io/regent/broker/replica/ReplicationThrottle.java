@@ -1,6 +1,7 @@
 package io.regent.broker.replica;
 
 import com.google.common.collect.MapMaker;
+import com.google.common.util.concurrent.RateLimiter;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.time.MonotonicTime;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.apache.kafka.common.metrics.QuotaViolationException;
 import org.apache.kafka.common.metrics.Sensor;
 import org.apache.kafka.common.metrics.stats.SimpleRate;
 import org.apache.kafka.common.utils.Time;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Limits the replication traffic of the replicas that topics name as throttled, on one side: as leader or as follower
@@ -23,6 +26,11 @@ import org.apache.kafka.common.utils.Time;
  * #record} its bytes afterwards.
  */
 public final class ReplicationThrottle {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationThrottle.class);
+
+    /** A limit that stays reached is logged every five minutes. */
+    private static final double LINES_PER_SECOND = 1.0 / 300;
+
     private static final String ALL_REPLICAS = "*";
 
     private final int brokerId;
@@ -31,6 +39,7 @@ public final class ReplicationThrottle {
     private final MetricName rateName;
     private final Metrics metrics;
     private final Window window;
+    private final RateLimiter lines = RateLimiter.create(LINES_PER_SECOND);
     /** For each log, the decision for its current list. An entry ends with its log. */
     private final Map<PartitionLog, Decision> decisions =
             new MapMaker().weakKeys().makeMap();
@@ -102,6 +111,12 @@ public final class ReplicationThrottle {
             sensor.checkQuotas(time.milliseconds());
             return false;
         } catch (QuotaViolationException exceeded) {
+            if (lines.tryAcquire()) {
+                LOG.info(
+                        "{} has reached its throttle of {} bytes a second; throttled replicas wait",
+                        sensor.name(),
+                        bytesPerSecond);
+            }
             return true;
         }
     }

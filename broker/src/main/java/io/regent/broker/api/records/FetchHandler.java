@@ -45,6 +45,12 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     /** Memory for the waiting fetches of consumers. Followers get as much again, so that consumers cannot displace them. */
     static final int WAITS_SHARE_OF_HEAP = 8;
 
+    /** The default of fetch.max.wait.ms, so a displaced consumer costs as much as an ordinary idle one. */
+    static final int CONSUMER_PAUSE_MS = 500;
+
+    /** A displaced follower pauses less, since writes with acks=all wait for it. */
+    private static final int FOLLOWER_PAUSE_MS = 50;
+
     private static final int CONVERTED_SHARE_OF_HEAP = 16;
 
     /** Each converter thread needs memory for a batch and its conversion. They start with the first old consumer. */
@@ -64,8 +70,10 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     private final DownConversion conversion;
     private final ExecutorService converters = Executors.newFixedThreadPool(
             CONVERTER_THREADS, ThreadUtils.createThreadFactory("fetch-converter-%d", true));
+
+    /** It has two threads, since suspending a session may wait for a read of a stalled disk. */
     private final ScheduledExecutorService abandonedCheck =
-            Executors.newSingleThreadScheduledExecutor(ThreadUtils.createThreadFactory("fetch-abandoned-check", true));
+            Executors.newScheduledThreadPool(2, ThreadUtils.createThreadFactory("fetch-abandoned-check", true));
 
     /** @param maxBytes fetch.max.bytes: the maximum size of a response, unless its first batch alone is larger */
     public FetchHandler(ReplicaManager replicas, MetadataCache metadata, FetchSessions sessions, int maxBytes) {
@@ -78,8 +86,8 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         this.metadata = metadata;
         this.sessions = sessions;
         this.maxBytes = maxBytes;
-        this.waitingConsumers = new WaitingFetches(heapBytes / WAITS_SHARE_OF_HEAP);
-        this.waitingFollowers = new WaitingFetches(heapBytes / WAITS_SHARE_OF_HEAP);
+        this.waitingConsumers = new WaitingFetches(heapBytes / WAITS_SHARE_OF_HEAP, CONSUMER_PAUSE_MS);
+        this.waitingFollowers = new WaitingFetches(heapBytes / WAITS_SHARE_OF_HEAP, FOLLOWER_PAUSE_MS);
         this.conversion = new DownConversion(
                 id -> replicas.partitions().log(id).map(PartitionLog::config),
                 replicas.traffic(),
@@ -116,10 +124,8 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         WaitingFetches waiting = params.isFromFollower() ? waitingFollowers : waitingConsumers;
         FetchResponse response = null;
         FetchWait wait = null;
-        int size;
         try {
             synchronized (partitions) {
-                size = partitions.size();
                 if (!context.isCurrent()) {
                     response = context.withoutPartitions();
                 } else if (partitions.read(params, rights)) {
@@ -138,7 +144,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         if (wait == null) {
             request.reply(response);
         } else {
-            waiting.add(wait, WaitingFetches.bytesOf(request.body(FetchRequest.class), size), request::isConnected);
+            waiting.add(wait, request);
         }
     }
 

@@ -1,22 +1,30 @@
 package io.regent.broker.api.records;
 
+import com.google.common.util.concurrent.RateLimiter;
+import io.regent.broker.network.Request;
 import io.regent.broker.replica.serving.FetchWait;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory of the fetches that wait for records, over all connections.
  *
- * <p>Any thread may call it. A wait that is ended here gets the same response as at its timeout, so its client only
- * fetches again sooner.
+ * <p>Any thread may call it. A wait that is ended here gets the same response as at its timeout. Its client is then throttled
+ * for a moment, or it would fetch again at once and end the next wait, without end.
  */
 final class WaitingFetches {
+    private static final Logger LOG = LoggerFactory.getLogger(WaitingFetches.class);
+
+    /** A limit that stays reached is logged every five minutes. */
+    private static final double LINES_PER_SECOND = 1.0 / 300;
+
     /** The request with its header, and its timer task. */
     private static final int REQUEST_BYTES = 2048;
 
@@ -26,27 +34,33 @@ final class WaitingFetches {
     /** How much larger a request is once it is parsed. */
     private static final int PARSED_PER_SENT_BYTE = 4;
 
-    private record Wait(long bytes, BooleanSupplier isConnected) {}
+    private record Wait(long bytes, Request request) {}
 
     private final long limitBytes;
+    private final RateLimiter lines = RateLimiter.create(LINES_PER_SECOND);
+    private final int maxPauseMs;
 
     /** Oldest first. */
     private final SequencedMap<FetchWait, Wait> waits = new LinkedHashMap<>();
 
     private long heldBytes;
 
-    WaitingFetches(long limitBytes) {
+    /** @param maxPauseMs how long a displaced client is throttled, unless it has asked for a shorter wait */
+    WaitingFetches(long limitBytes, int maxPauseMs) {
+        this.maxPauseMs = maxPauseMs;
         this.limitBytes = limitBytes;
     }
 
     /**
      * About how much heap a fetch takes while it waits.
-     *
-     * @param partitions all that it fetches, including those of its session and those that do not exist
+     * Partitions that it does not name belong to its session, and count against the memory for sessions.
      */
-    static long bytesOf(FetchRequest request, int partitions) {
+    static long bytesOf(FetchRequest request) {
         FetchRequestData data = request.data();
-        long entries = (long) partitions + data.topics().size();
+        long entries = 0;
+        for (FetchRequestData.FetchTopic topic : data.topics()) {
+            entries += 1 + topic.partitions().size();
+        }
         for (FetchRequestData.ForgottenTopic topic : data.forgottenTopicsData()) {
             entries += 1 + topic.partitions().size();
         }
@@ -58,7 +72,8 @@ final class WaitingFetches {
      * Counts a fetch until it is removed, and ends the oldest waits to make room for it: ordinary clients do not wait long.
      * The newest always waits, or a client with more partitions than the limit allows would fetch in a busy loop.
      */
-    void add(FetchWait fetch, long bytes, BooleanSupplier isConnected) {
+    void add(FetchWait fetch, Request request) {
+        long bytes = bytesOf(request.body(FetchRequest.class));
         List<FetchWait> displaced = new ArrayList<>();
         synchronized (this) {
             if (fetch.hasEnded()) {
@@ -66,13 +81,23 @@ final class WaitingFetches {
             }
             heldBytes += bytes;
             while (heldBytes > limitBytes && !waits.isEmpty()) {
+                Request oldest = waits.firstEntry().getValue().request;
+                oldest.throttle(
+                        Math.min(maxPauseMs, oldest.body(FetchRequest.class).maxWait()));
                 displaced.add(waits.firstEntry().getKey());
                 remove(displaced.getLast());
             }
-            waits.put(fetch, new Wait(bytes, isConnected));
+            waits.put(fetch, new Wait(bytes, request));
         }
 
         displaced.forEach(FetchWait::end);
+        if (!displaced.isEmpty() && lines.tryAcquire()) {
+            LOG.warn(
+                    "Waiting fetches have reached their memory limit of {} bytes. The oldest get an early response, and their clients pause for up to {} ms."
+                            + " Raise the heap or max.incremental.fetch.session.cache.slots.",
+                    limitBytes,
+                    maxPauseMs);
+        }
     }
 
     /** Ends the waits of clients that have closed their connections. Called periodically. */
@@ -80,7 +105,7 @@ final class WaitingFetches {
         List<FetchWait> abandoned = new ArrayList<>();
         synchronized (this) {
             waits.forEach((fetch, wait) -> {
-                if (!wait.isConnected.getAsBoolean()) {
+                if (!wait.request.isConnected()) {
                     abandoned.add(fetch);
                 }
             });

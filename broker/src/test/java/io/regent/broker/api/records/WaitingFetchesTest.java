@@ -85,7 +85,7 @@ class WaitingFetchesTest {
         }
         long heapBytes = FetchHandler.WAITS_SHARE_OF_HEAP
                 * ROOM_FOR_FETCHES
-                * WaitingFetches.bytesOf(request(CONSUMER, PARTITIONS), PARTITIONS);
+                * WaitingFetches.bytesOf(request(CONSUMER, PARTITIONS));
         handler = new FetchHandler(broker.replicas, broker.context.metadata(), sessions, 1 << 20, heapBytes);
         server.bind();
         server.serve(request -> {
@@ -122,6 +122,36 @@ class WaitingFetchesTest {
         Sent again = new Sent(displaced, displaced.send(request(CONSUMER, PARTITIONS), 2));
         TestRecords.append(broker, "a");
         assertThat(FetchResponse.recordsSize(again.receive().getFirst())).isPositive();
+    }
+
+    @Test
+    void aDisplacedClientIsPausedEvenIfItFetchesAgainAtOnce() throws IOException {
+        Sent displaced = send(CONSUMER, PARTITIONS);
+        long beforeNs = System.nanoTime();
+        send(CONSUMER, 1_000);
+
+        assertThat(displaced.client.receive(displaced.header).throttleTimeMs()).isPositive();
+        displaced.client.call(new FetchRequest(request(CONSUMER, 1).data().setMaxWaitMs(0), VERSION), 2);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - beforeNs).toMillis())
+                .isGreaterThanOrEqualTo(FetchHandler.CONSUMER_PAUSE_MS);
+    }
+
+    @Test
+    void thePartitionsOfASessionDoNotCountAgainWhileItWaits() throws IOException {
+        int consumers = 2 * ROOM_FOR_FETCHES;
+        for (int i = 0; i < consumers; i++) {
+            TestClient client = connect();
+            var opening = request(CONSUMER, PARTITIONS).data().setMaxWaitMs(0).setSessionEpoch(0);
+            int id = ((FetchResponse) client.call(new FetchRequest(opening, VERSION), 1)).sessionId();
+            client.send(
+                    new FetchRequest(
+                            request(CONSUMER, 0).data().setSessionId(id).setSessionEpoch(1), VERSION),
+                    2);
+        }
+
+        await().until(() -> handled.get() == 2 * consumers);
+        assertThat(purgatory("NumDelayedOperations")).isEqualTo(consumers);
     }
 
     @Test

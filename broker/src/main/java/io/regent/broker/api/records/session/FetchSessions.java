@@ -1,5 +1,6 @@
 package io.regent.broker.api.records.session;
 
+import com.google.common.util.concurrent.RateLimiter;
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.api.records.session.FetchSession.Usage;
 import io.regent.broker.replica.serving.FetchSet;
@@ -8,13 +9,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.utils.ThreadUtils;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cache of fetch sessions, with at most {@code max.incremental.fetch.session.cache.slots} entries (KIP-227),
@@ -23,6 +29,11 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
  * <p>Any thread may call it. A session may be evicted at any time; its client then starts again with a full fetch.
  */
 public final class FetchSessions implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FetchSessions.class);
+
+    /** A limit that stays reached is logged every five minutes. */
+    private static final double LINES_PER_SECOND = 1.0 / 300;
+
     /** Clients that still read ask far more often, and a suspension costs the others one read of each partition. */
     public static final long SUSPEND_AFTER_MS = 30_000;
 
@@ -33,19 +44,28 @@ public final class FetchSessions implements AutoCloseable {
     private static final String PARTITIONS_METRIC = "NumIncrementalFetchPartitionsCached";
 
     private final Time time;
+    private final RateLimiter lines = RateLimiter.create(LINES_PER_SECOND);
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.server", "FetchSessionCache");
 
     /** Guarded by this object's lock, which every fetch needs: work on a session's partitions is done outside it. */
     private final SessionCache cache;
 
-    /** Sessions that have left the cache. The next request closes them while it holds no lock, since one may be reading a disk. */
+    /** Sessions that have left the cache. The next request passes them to the closers. */
     private final Queue<FetchSession> ended = new ConcurrentLinkedQueue<>();
 
+    /** Closing a session waits for its read, which may wait for a disk. So each such read may hold one of these threads. */
+    private final ExecutorService closers;
+
     public FetchSessions(int maxSessions, Time time) {
-        this(maxSessions, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP, time);
+        this(
+                maxSessions,
+                Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP,
+                time,
+                Executors.newCachedThreadPool(ThreadUtils.createThreadFactory("fetch-session-closer-%d", true)));
     }
 
-    FetchSessions(int maxSessions, long maxBytes, Time time) {
+    FetchSessions(int maxSessions, long maxBytes, Time time, ExecutorService closers) {
+        this.closers = closers;
         this.time = time;
         Meter evictions = metrics.newMeter(EVICTIONS_METRIC, "evictions", TimeUnit.SECONDS);
         this.cache = new SessionCache(maxSessions, maxBytes, evicted -> {
@@ -112,7 +132,17 @@ public final class FetchSessions implements AutoCloseable {
     private synchronized int open(FetchSet partitions, SessionOwner owner, boolean usesTopicIds) {
         long nowMs = time.hiResClockMs();
         FetchSession session = new FetchSession(newId(), owner, usesTopicIds, nowMs, partitions);
-        return cache.put(session, Usage.of(partitions, nowMs)) ? session.id : FetchMetadata.INVALID_SESSION_ID;
+        if (cache.put(session, Usage.of(partitions, nowMs))) {
+            return session.id;
+        }
+        if (lines.tryAcquire()) {
+            LOG.info(
+                    "The cache of fetch sessions is full, with {} sessions of {} partitions. Further clients fetch without a session, which costs more."
+                            + " Raise max.incremental.fetch.session.cache.slots or the heap.",
+                    cache.size(),
+                    cache.partitions());
+        }
+        return FetchMetadata.INVALID_SESSION_ID;
     }
 
     /**
@@ -129,6 +159,12 @@ public final class FetchSessions implements AutoCloseable {
     }
 
     private void closeEnded() {
+        if (!ended.isEmpty() && !closers.isShutdown()) {
+            closers.execute(this::drainEnded);
+        }
+    }
+
+    private void drainEnded() {
         for (FetchSession session = ended.poll(); session != null; session = ended.poll()) {
             session.partitions.close();
         }
@@ -168,6 +204,7 @@ public final class FetchSessions implements AutoCloseable {
 
     @Override
     public void close() {
+        closers.shutdown();
         metrics.removeMetric(SESSIONS_METRIC);
         metrics.removeMetric(PARTITIONS_METRIC);
         metrics.removeMetric(EVICTIONS_METRIC);

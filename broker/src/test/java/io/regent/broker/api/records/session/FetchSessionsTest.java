@@ -1,7 +1,9 @@
 package io.regent.broker.api.records.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.broker.replica.control.TestFetches;
@@ -9,10 +11,12 @@ import io.regent.broker.replica.control.TestRecords;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.FetchWait;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
@@ -47,8 +51,11 @@ class FetchSessionsTest {
             return super.milliseconds() + wallClockJumpMs;
         }
     };
-    private final FetchSessions sessions =
-            new FetchSessions(2, MAX_PARTITIONS * FetchSet.PARTITION_BYTES + 2 * FetchSet.TOPIC_BYTES, time);
+    private final FetchSessions sessions = new FetchSessions(
+            2,
+            MAX_PARTITIONS * FetchSet.PARTITION_BYTES + 2 * FetchSet.TOPIC_BYTES,
+            time,
+            MoreExecutors.newDirectExecutorService());
 
     @TempDir
     Path directory;
@@ -311,6 +318,25 @@ class FetchSessionsTest {
                 .build(WITHOUT_IDS);
 
         assertThat(serve(request).sessionId()).isEqualTo(FetchMetadata.INVALID_SESSION_ID);
+    }
+
+    @Test
+    void noFetchWaitsForTheReadOfASessionThatHasEnded() {
+        SessionOwner owner = new SessionOwner(KafkaPrincipal.ANONYMOUS, false);
+        try (FetchSessions real = new FetchSessions(2, time)) {
+            var first = (FetchContext.Accepted) real.context(
+                    request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0), owner, broker.replicas.fetches());
+            first.partitions().read(PARAMS, TestFetches.ALL);
+            int id = first.respond(PARAMS).sessionId();
+
+            // A read holds this monitor while it waits for the disk.
+            synchronized (first.partitions()) {
+                assertThat(CompletableFuture.supplyAsync(
+                                () -> real.context(request(id, 0, false, 1), owner, broker.replicas.fetches())))
+                        .succeedsWithin(Duration.ofSeconds(20));
+            }
+            await().until(() -> subscribers().getFirst() == 0);
+        }
     }
 
     private void announce(String topic) {

@@ -28,6 +28,7 @@ public final class DelayedOperations implements AutoCloseable {
     private final List<ExecutorService> threads = new ArrayList<>();
     private final Executor heldAppends = thread("held-appends");
     private final Executor isrRetries = thread("isr-retries");
+    private final Executor stalledWrites = thread("stalled-writes");
     private final Timer timer;
     private final CommitWaits commits;
     private final Purgatory produce;
@@ -92,6 +93,11 @@ public final class DelayedOperations implements AutoCloseable {
     /** Checks waiting deletions of records only: the low watermark may have risen. */
     public void checkDeleteRecords(TopicPartition partition) {
         deleteRecords.checkAndComplete(partition);
+    }
+
+    /** Runs work that waits for the lock of a partition whose disk has stalled. */
+    public void afterStalledWrite(Runnable work) {
+        stalledWrites.execute(work);
     }
 
     void retryIsrChange(long delayMs, Runnable retry) {

@@ -1,13 +1,16 @@
 package io.regent.broker.replica;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.broker.log.PartitionLog;
 import io.regent.metadata.LeaderConfirmation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -28,9 +31,11 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 /**
  * This broker's replica of one partition: its role, its leader epoch and its log.
  *
- * <p>Any thread may call it. Changes of role take its write lock; appends, reads and truncations take the read lock and
+ * <p>Any thread may call it. Changes of role take its write lock; appends and truncations take the read lock and
  * check the leader epoch under it, so that nothing of an earlier epoch can touch the log after a change. Requests that
  * wait are completed outside the lock. It never talks to the network.
+ *
+ * <p>Reads do not hold that lock, so that a reader of a stalled disk delays no request of the controller: see {@link #read}.
  */
 public final class Partition {
     private static final int NO_LEADER = -1;
@@ -39,6 +44,13 @@ public final class Partition {
     private final TopicPartition topicPartition;
     private final PartitionContext context;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+
+    /** Readers share it, and whoever replaces or removes the log takes it alone, since the files are closed then. Taken before {@link #lock}. */
+    private final ReentrantReadWriteLock files = new ReentrantReadWriteLock();
+
+    /** Rises before and after each change of the role or the log, so it is odd during one. */
+    private final AtomicInteger changes = new AtomicInteger();
+
     private final IsrProposals isrChanges;
     private final FetcherFence fetcherFence = new FetcherFence();
     private final PartitionListeners listeners = new PartitionListeners();
@@ -287,7 +299,7 @@ public final class Partition {
      * @return whether there was a copy
      */
     public boolean replaceLog(Supplier<Optional<PartitionLog>> source) {
-        return underWrite(() -> {
+        return withoutReaders(() -> {
             Optional<PartitionLog> copy = log.flatMap(present -> source.get());
             copy.ifPresent(fresh -> {
                 adopt(fresh);
@@ -302,25 +314,24 @@ public final class Partition {
      * response to an ISR change was lost, or the change was refused for its partition epoch (KAFKA-2729).
      */
     public void onIsrAnnounced(int announcedLeaderEpoch, int announcedPartitionEpoch, List<Integer> isr) {
-        Optional<LeaderState> present = leader;
-        if (present.isEmpty()
-                || present.get().leaderEpoch() != announcedLeaderEpoch
-                || present.get().partitionEpoch() >= announcedPartitionEpoch) {
-            return;
-        }
         boolean raised = underWrite(() -> {
-            LeaderState state = leader.orElse(null);
-            if (state == null
-                    || state.leaderEpoch() != announcedLeaderEpoch
-                    || state.partitionEpoch() >= announcedPartitionEpoch) {
+            if (!lacksIsr(announcedLeaderEpoch, announcedPartitionEpoch)) {
                 return false;
             }
+            LeaderState state = leader.orElseThrow();
             state.commit(ImmutableSet.copyOf(isr), announcedPartitionEpoch);
             return state.maybeIncrementHighWatermark();
         });
         if (raised) {
             context.operations().checkAndCompleteAll(topicPartition);
         }
+    }
+
+    /** Whether this broker leads in the announced leader epoch, and has an older ISR. It takes no lock. */
+    public boolean lacksIsr(int announcedLeaderEpoch, int announcedPartitionEpoch) {
+        return leader.filter(state ->
+                        state.leaderEpoch() == announcedLeaderEpoch && state.partitionEpoch() < announcedPartitionEpoch)
+                .isPresent();
     }
 
     /** An append by the leader, and the leader epoch in which it was made. */
@@ -368,14 +379,18 @@ public final class Partition {
             IdleSpell idle) {
         boolean lowWatermarkWanted = context.operations().deleteRecords().delayed() > 0;
         LeaderState state;
-        LogReadInfo read;
+        Supplier<LogReadInfo> reading = () -> new PartitionReader(this).readUnguarded(params, wanted, limits);
+        int seen = settledChanges();
+        LogReadInfo read = read(reading);
         long lowBefore;
         boolean moved;
         boolean member;
         boolean raised;
         lock.readLock().lock();
         try {
-            read = new PartitionReader(this).readLocked(params, wanted, limits);
+            if (changes.get() != seen) {
+                read = reading.get();
+            }
             if (read.divergingEpoch.isPresent()) {
                 return read;
             }
@@ -440,7 +455,7 @@ public final class Partition {
     }
 
     private void clear(Consumer<PartitionListener> notification) {
-        underWrite(() -> {
+        withoutReaders(() -> {
             leader.ifPresent(LeaderState::retire);
             leader = Optional.empty();
             log = Optional.empty();
@@ -451,15 +466,58 @@ public final class Partition {
         });
     }
 
+    /**
+     * Runs work that only reads, and may wait for the disk. If the role changes meanwhile, its outcome is dropped, and it runs again under
+     * the lock, when the page cache has what it needs. The caller must not hold the lock.
+     */
+    public <T> T read(Supplier<T> work) {
+        int seen = settledChanges();
+        try {
+            T result = under(files.readLock(), work);
+            if (changes.get() == seen) {
+                return result;
+            }
+        } catch (RuntimeException e) {
+            if (changes.get() == seen) {
+                throw e;
+            }
+        }
+        return underRead(work);
+    }
+
+    /** Waits for a change that is under way. */
+    private int settledChanges() {
+        int seen = changes.get();
+        return seen % 2 == 0 ? seen : underRead(changes::get);
+    }
+
+    /** Whether the writes that are under way end within the timeout, so that a change of the role would not wait for them. */
+    public boolean awaitWrites(long timeoutMs) {
+        if (!Uninterruptibles.tryLockUninterruptibly(lock.writeLock(), Duration.ofMillis(timeoutMs))) {
+            return false;
+        }
+        lock.writeLock().unlock();
+        return true;
+    }
+
+    private <T> T withoutReaders(Supplier<T> work) {
+        return under(files.writeLock(), () -> underWrite(work));
+    }
+
     public <T> T underRead(Supplier<T> work) {
         return under(lock.readLock(), work);
     }
 
     private <T> T underWrite(Supplier<T> work) {
         return under(lock.writeLock(), () -> {
-            // Fetches read under the lock, so they see the change that follows.
-            invalidateFetches();
-            return work.get();
+            changes.incrementAndGet();
+            try {
+                // A fetch that reads from now on waits for the change that follows.
+                invalidateFetches();
+                return work.get();
+            } finally {
+                changes.incrementAndGet();
+            }
         });
     }
 

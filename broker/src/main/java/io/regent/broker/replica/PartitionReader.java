@@ -36,10 +36,11 @@ public final class PartitionReader {
      * @throws org.apache.kafka.common.errors.ApiException for epochs and offsets that do not fit
      */
     public LogReadInfo read(FetchParams params, FetchRequest.PartitionData wanted, Limits limits) {
-        return partition.underRead(() -> readLocked(params, wanted, limits));
+        return partition.read(() -> readUnguarded(params, wanted, limits));
     }
 
-    LogReadInfo readLocked(FetchParams params, FetchRequest.PartitionData wanted, Limits limits) {
+    /** The caller ensures that the result counts only if the role has stayed the same. */
+    LogReadInfo readUnguarded(FetchParams params, FetchRequest.PartitionData wanted, Limits limits) {
         PartitionLog log = logFor(wanted.currentLeaderEpoch, params.fetchOnlyLeader());
         if (params.isFromFollower()) {
             requireFollower(params.replicaId, wanted);
@@ -69,7 +70,7 @@ public final class PartitionReader {
 
     /** The bounds of the log for a reader in {@code currentLeaderEpoch}; the errors are those of {@link #read}. */
     public LogOffsetSnapshot offsets(Optional<Integer> currentLeaderEpoch, boolean onlyLeader) {
-        return partition.underRead(() -> logFor(currentLeaderEpoch, onlyLeader).offsetSnapshot());
+        return partition.read(() -> logFor(currentLeaderEpoch, onlyLeader).offsetSnapshot());
     }
 
     /**

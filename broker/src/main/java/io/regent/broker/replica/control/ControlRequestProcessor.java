@@ -91,29 +91,42 @@ final class ControlRequestProcessor {
         Map<String, Uuid> topicIds = request.topicIds();
         Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
         // A failover must not wait for the creation of logs, which needs the disk and their configuration in ZooKeeper.
+        // Nor must it wait for other partitions whose disk has stalled.
         Round existing = new Round(request, topicIds, new ArrayList<>(), new LinkedHashMap<>());
+        Round late = new Round(request, topicIds, new ArrayList<>(), new LinkedHashMap<>());
         Round created = new Round(request, topicIds, new ArrayList<>(), new LinkedHashMap<>());
+        StalledWrites stalled = new StalledWrites();
+        Map<TopicPartition, LeaderAndIsrPartitionState> heldUp = new LinkedHashMap<>();
         Map<TopicPartition, LeaderAndIsrPartitionState> withoutLog = new LinkedHashMap<>();
         for (LeaderAndIsrPartitionState state : request.partitionStates()) {
             TopicPartition topicPartition = new TopicPartition(state.topicName(), state.partitionIndex());
-            if (hasLog(topicPartition, existing.topicId(state.topicName()))) {
-                errors.put(topicPartition, applyGuarded(existing, topicPartition, state));
-            } else {
+            if (!hasLog(topicPartition, existing.topicId(state.topicName()))) {
                 withoutLog.put(topicPartition, state);
+            } else if (partitions.find(topicPartition).filter(stalled::holdUp).isPresent()) {
+                heldUp.put(topicPartition, state);
+            } else {
+                errors.put(topicPartition, applyGuarded(existing, topicPartition, state));
             }
         }
         startRoles(existing);
-        if (!withoutLog.isEmpty()) {
-            withoutLog.forEach((partition, state) -> errors.put(partition, applyGuarded(created, partition, state)));
-            startRoles(created);
-        }
+        errors.putAll(applyAll(late, heldUp));
+        errors.putAll(applyAll(created, withoutLog));
         LOG.info(
                 "Handled LeaderAndIsr from controller {} epoch {} for {} partitions: became leader of {} and follower of {}",
                 request.controllerId(),
                 request.controllerEpoch(),
                 errors.size(),
-                existing.newLeaders.size() + created.newLeaders.size(),
-                existing.newFollowers.size() + created.newFollowers.size());
+                existing.newLeaders.size() + late.newLeaders.size() + created.newLeaders.size(),
+                existing.newFollowers.size() + late.newFollowers.size() + created.newFollowers.size());
+        return errors;
+    }
+
+    private Map<TopicPartition, Errors> applyAll(Round round, Map<TopicPartition, LeaderAndIsrPartitionState> states) {
+        Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
+        if (!states.isEmpty()) {
+            states.forEach((partition, state) -> errors.put(partition, applyGuarded(round, partition, state)));
+            startRoles(round);
+        }
         return errors;
     }
 

@@ -202,19 +202,32 @@ public final class ReplicaManager implements AutoCloseable {
         return ifEpochsAreCurrent(request, () -> {
             MetadataSnapshot before = context.metadata().current();
             context.metadata().update(request);
+            StalledWrites stalled = new StalledWrites();
             for (UpdateMetadataPartitionState state : request.partitionStates()) {
                 partitions
                         .find(new TopicPartition(state.topicName(), state.partitionIndex()))
-                        .ifPresent(hosted -> guarded(
-                                hosted, it -> it.onIsrAnnounced(state.leaderEpoch(), state.zkVersion(), state.isr())));
+                        .filter(hosted -> hosted.lacksIsr(state.leaderEpoch(), state.zkVersion()))
+                        .ifPresent(hosted -> update(
+                                stalled,
+                                hosted,
+                                it -> it.onIsrAnnounced(state.leaderEpoch(), state.zkVersion(), state.isr())));
             }
             control.deleteStrays(request);
             MetadataSnapshot now = context.metadata().current();
             if (before.aliveBrokers().stream().anyMatch(broker -> !now.isAlive(broker.id()))) {
-                forEachLed(this::stopWaitingForDeadFollowers);
+                partitions.leading().forEach(led -> update(stalled, led, this::stopWaitingForDeadFollowers));
             }
             return new UpdateMetadataResponse(new UpdateMetadataResponseData());
         });
+    }
+
+    /** Leaves the work to another thread if it would wait for a disk. It must be harmless after later requests of the controller. */
+    private void update(StalledWrites stalled, Partition partition, Consumer<Partition> work) {
+        if (stalled.holdUp(partition)) {
+            context.operations().afterStalledWrite(() -> guarded(partition, work));
+        } else {
+            guarded(partition, work);
+        }
     }
 
     private void stopWaitingForDeadFollowers(Partition partition) {

@@ -44,7 +44,7 @@ public record OffsetQueries(PartitionRegistry partitions) {
      */
     public Optional<TimestampAndOffset> listOffset(Query query) {
         Partition partition = partitions.require(query.partition());
-        return partition.underRead(() -> {
+        return partition.read(() -> {
             PartitionLog log = new PartitionReader(partition).logFor(query.currentLeaderEpoch(), query.onlyLeader());
             long lastFetchable = query.isolation()
                     .map(level -> level == IsolationLevel.READ_COMMITTED ? log.lastStableOffset() : log.highWatermark())
@@ -89,7 +89,7 @@ public record OffsetQueries(PartitionRegistry partitions) {
     /** ListOffsets v0: up to {@code maxOffsets} segment starts not newer than the timestamp, newest first. */
     public List<Long> legacyListOffsets(Query query, int maxOffsets) {
         Partition partition = partitions.require(query.partition());
-        return partition.underRead(() -> {
+        return partition.read(() -> {
             PartitionLog log = new PartitionReader(partition).logFor(query.currentLeaderEpoch(), query.onlyLeader());
             List<Long> all = log.legacyOffsetsBefore(query.timestamp(), maxOffsets);
             long highWatermark = log.highWatermark();

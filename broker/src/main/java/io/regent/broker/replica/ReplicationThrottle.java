@@ -1,8 +1,8 @@
 package io.regent.broker.replica;
 
 import com.google.common.collect.MapMaker;
-import com.google.common.util.concurrent.RateLimiter;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.metrics.LimitNotice;
 import io.regent.broker.time.MonotonicTime;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class ReplicationThrottle {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationThrottle.class);
 
-    /** A limit that stays reached is logged every five minutes. */
-    private static final double LINES_PER_SECOND = 1.0 / 300;
-
     private static final String ALL_REPLICAS = "*";
 
     private final int brokerId;
@@ -39,7 +36,7 @@ public final class ReplicationThrottle {
     private final MetricName rateName;
     private final Metrics metrics;
     private final Window window;
-    private final RateLimiter lines = RateLimiter.create(LINES_PER_SECOND);
+    private final LimitNotice notice = new LimitNotice();
     /** For each log, the decision for its current list. An entry ends with its log. */
     private final Map<PartitionLog, Decision> decisions =
             new MapMaker().weakKeys().makeMap();
@@ -111,7 +108,7 @@ public final class ReplicationThrottle {
             sensor.checkQuotas(time.milliseconds());
             return false;
         } catch (QuotaViolationException exceeded) {
-            if (lines.tryAcquire()) {
+            if (notice.isDue()) {
                 LOG.info(
                         "{} has reached its throttle of {} bytes a second; throttled replicas wait",
                         sensor.name(),

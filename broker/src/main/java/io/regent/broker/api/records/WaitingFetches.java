@@ -1,6 +1,6 @@
 package io.regent.broker.api.records;
 
-import com.google.common.util.concurrent.RateLimiter;
+import io.regent.broker.metrics.LimitNotice;
 import io.regent.broker.network.Request;
 import io.regent.broker.replica.serving.FetchWait;
 import java.util.ArrayList;
@@ -22,9 +22,6 @@ import org.slf4j.LoggerFactory;
 final class WaitingFetches {
     private static final Logger LOG = LoggerFactory.getLogger(WaitingFetches.class);
 
-    /** A limit that stays reached is logged every five minutes. */
-    private static final double LINES_PER_SECOND = 1.0 / 300;
-
     /** The request with its header, and its timer task. */
     private static final int REQUEST_BYTES = 2048;
 
@@ -37,7 +34,7 @@ final class WaitingFetches {
     private record Wait(long bytes, Request request) {}
 
     private final long limitBytes;
-    private final RateLimiter lines = RateLimiter.create(LINES_PER_SECOND);
+    private final LimitNotice notice = new LimitNotice();
     private final int maxPauseMs;
 
     /** Oldest first. */
@@ -91,7 +88,7 @@ final class WaitingFetches {
         }
 
         displaced.forEach(FetchWait::end);
-        if (!displaced.isEmpty() && lines.tryAcquire()) {
+        if (!displaced.isEmpty() && notice.isDue()) {
             LOG.warn(
                     "Waiting fetches have reached their memory limit of {} bytes. The oldest get an early response, and their clients pause for up to {} ms."
                             + " Raise the heap or max.incremental.fetch.session.cache.slots.",

@@ -1,8 +1,8 @@
 package io.regent.broker.api.records.session;
 
-import com.google.common.util.concurrent.RateLimiter;
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.api.records.session.FetchSession.Usage;
+import io.regent.broker.metrics.LimitNotice;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.Fetches;
 import java.util.List;
@@ -31,9 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class FetchSessions implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FetchSessions.class);
 
-    /** A limit that stays reached is logged every five minutes. */
-    private static final double LINES_PER_SECOND = 1.0 / 300;
-
     /** Clients that still read ask far more often, and a suspension costs the others one read of each partition. */
     public static final long SUSPEND_AFTER_MS = 30_000;
 
@@ -44,7 +41,7 @@ public final class FetchSessions implements AutoCloseable {
     private static final String PARTITIONS_METRIC = "NumIncrementalFetchPartitionsCached";
 
     private final Time time;
-    private final RateLimiter lines = RateLimiter.create(LINES_PER_SECOND);
+    private final LimitNotice notice = new LimitNotice();
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.server", "FetchSessionCache");
 
     /** Guarded by this object's lock, which every fetch needs: work on a session's partitions is done outside it. */
@@ -135,7 +132,7 @@ public final class FetchSessions implements AutoCloseable {
         if (cache.put(session, Usage.of(partitions, nowMs))) {
             return session.id;
         }
-        if (lines.tryAcquire()) {
+        if (notice.isDue()) {
             LOG.info(
                     "The cache of fetch sessions is full, with {} sessions of {} partitions. Further clients fetch without a session, which costs more."
                             + " Raise max.incremental.fetch.session.cache.slots or the heap.",

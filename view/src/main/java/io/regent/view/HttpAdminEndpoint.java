@@ -9,8 +9,6 @@ import io.regent.view.metrics.BrokerMetricsText;
 import io.regent.view.reading.ClusterReadings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /** Serves a broker's metrics, its health, the cluster as JSON and the live page, with the JDK's HTTP server. Thread-safe. */
@@ -25,13 +23,14 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
             throw new IOException("the host name cannot be resolved");
         }
         HttpServer server = bind(resolved, protection);
-        ExecutorService threads = Executors.newThreadPerTaskExecutor(
-                Thread.ofVirtual().name("admin-", 0).factory());
+        RequestThreads threads = new RequestThreads();
         ClusterReadings readings = new ClusterReadings(broker, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         ClusterJson cluster = new ClusterJson(broker, readings);
         BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings);
         AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
-        server.createContext("/", new Pages(broker, cluster, metrics, hosts, new BasicLogin(protection.users())));
+        server.createContext("/", new Pages(broker, cluster, metrics, hosts, new BasicLogin(protection.users())))
+                .getFilters()
+                .add(threads);
         server.setExecutor(threads);
         server.start();
         String url = (protection.tls().isPresent() ? "https://" : "http://")
@@ -48,7 +47,7 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
             @Override
             public void close() {
                 server.stop(0);
-                threads.shutdownNow();
+                threads.close();
                 cluster.close();
                 readings.close();
             }

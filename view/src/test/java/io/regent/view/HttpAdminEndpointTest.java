@@ -2,6 +2,7 @@ package io.regent.view;
 
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,7 +16,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +29,11 @@ import org.apache.kafka.common.metrics.Measurable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpAdminEndpointTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -290,5 +297,41 @@ class HttpAdminEndpointTest {
         assertThat(get("/metrics").body())
                 .contains(
                         "kafka_server_quota_byte_rate{resource=\"Produce\",client_id=\"a\\\"b\\\\c\\nd{}\",user=\"\"} 5.0\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"G", "GET /healthz HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\n"})
+    @Tag("thorough")
+    void pausedRequestsDisplaceEachOtherAndStopNeitherProbesNorVirtualThreads(String beginning) throws Exception {
+        URI uri = URI.create(endpoint.url());
+        List<SocketChannel> paused = new ArrayList<>();
+        try {
+            while (paused.size() <= RequestThreads.MAX_THREADS) {
+                paused.add(SocketChannel.open(new InetSocketAddress(uri.getHost(), uri.getPort())));
+                paused.getLast().write(StandardCharsets.US_ASCII.encode(beginning));
+                paused.getLast().configureBlocking(false);
+            }
+
+            assertThat(Thread.startVirtualThread(() -> {}).join(Duration.ofSeconds(30)))
+                    .isTrue();
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> paused.stream()
+                                    .filter(HttpAdminEndpointTest::isOpen)
+                                    .count()
+                            <= RequestThreads.MAX_READING);
+            assertThat(get("/healthz").statusCode()).isEqualTo(200);
+        } finally {
+            for (SocketChannel socket : paused) {
+                socket.close();
+            }
+        }
+    }
+
+    private static boolean isOpen(SocketChannel socket) {
+        try {
+            return socket.read(ByteBuffer.allocate(1_024)) >= 0;
+        } catch (IOException reset) {
+            return false;
+        }
     }
 }

@@ -36,7 +36,8 @@ import org.apache.kafka.common.utils.ExponentialBackoff;
  * Secures one connection to a broker: first TLS, then the SASL login. What later handlers write is held back until both are complete,
  * so they treat the connection like any other. The static methods also take connections without security.
  *
- * <p>Confined to the connection's event loop. Steps that compute or may block run on virtual threads, one at a time.
+ * <p>Confined to the connection's event loop. Steps that compute or may block run on threads of their own, one at a time. Virtual threads would
+ * share their few carriers with the rest of the process, and on Java 21 any code that blocks within a monitor holds one.
  */
 public final class Handshake extends ChannelDuplexHandler {
 
@@ -376,7 +377,7 @@ public final class Handshake extends ChannelDuplexHandler {
 
     private void offLoop(Runnable step) {
         running.incrementAndGet();
-        Thread.ofVirtual().name("peer-handshake").start(() -> {
+        Thread.ofPlatform().daemon().name("peer-handshake").start(() -> {
             try {
                 step.run();
             } finally {

@@ -30,6 +30,12 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     /** Accepting fails when file descriptors run out, and would fail again at once. */
     private static final int PAUSE_AFTER_FAILURE_MS = 1_000;
 
+    /** How long a connection beyond max.connections.per.ip stays open, so that a client without a back-off does not spin. */
+    private static final int HOLD_REFUSED_MS = 100;
+
+    /** Each held connection takes a file descriptor. Further ones are closed at once. */
+    private static final int MAX_HELD = 1_000;
+
     private final ListenerName listener;
     private final Supplier<NetworkSettings> settings;
     private final ConnectionQuotas quotas;
@@ -37,7 +43,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     private final Consumer<SocketChannel> open;
     /** At most what Netty accepts in one go. The first one waits for the rate limit or for a free slot. */
     private final Deque<SocketChannel> waiting = new ArrayDeque<>();
-    /** Connections over the rate of their address, until they are closed. */
+    /** Connections over a limit of their address, until they are closed. */
     private final Set<SocketChannel> held = new HashSet<>();
 
     private ChannelHandlerContext context;
@@ -73,6 +79,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         }
         int holdMs = limits.connectionThrottleMs(peer.getAddress());
         if (holdMs > 0) {
+            LOG.debug("{} exceeds its connection rate; closing the new connection in {} ms", peer, holdMs);
             hold(channel, holdMs);
             return;
         }
@@ -84,8 +91,10 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     /** If it were closed at once, the client would only reconnect sooner. */
     private void hold(SocketChannel channel, int holdMs) {
-        LOG.debug(
-                "{} exceeds its connection rate; closing the new connection in {} ms", channel.remoteAddress(), holdMs);
+        if (held.size() >= MAX_HELD) {
+            close(channel);
+            return;
+        }
         held.add(channel);
         after(holdMs, () -> {
             if (held.remove(channel)) {
@@ -134,7 +143,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
                         "Refusing a connection from {} on listener {}: max.connections.per.ip is reached",
                         peer,
                         listener.value());
-                close(waiting.remove());
+                hold(waiting.remove(), HOLD_REFUSED_MS);
                 next();
             }
             case WAITING ->

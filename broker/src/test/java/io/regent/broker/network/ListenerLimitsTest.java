@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.log.FakeTime;
+import io.regent.broker.network.transport.SocketTransport;
 import io.regent.broker.quota.ClientQuotas;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -168,5 +170,21 @@ class ListenerLimitsTest {
         await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                 .filteredOn(thread -> thread.getName().startsWith("network-" + listener.value()))
                 .hasSize(count));
+    }
+
+    @Test
+    void aConnectionBeyondTheLimitOfItsAddressIsClosedOnlyAfterAPause() throws Exception {
+        try (TestServer limited = new TestServer(
+                        SocketTransport.preferred(), request -> {}, Map.of("max.connections.per.ip", "1"));
+                TestClient unused = limited.connect()) {
+            for (int attempt = 0; attempt < 3; attempt++) {
+                long startNs = System.nanoTime();
+                try (TestClient refused = limited.connect()) {
+                    assertThat(refused.isClosedByServer()).isTrue();
+                }
+                assertThat(Duration.ofNanos(System.nanoTime() - startNs))
+                        .isGreaterThanOrEqualTo(Duration.ofMillis(100));
+            }
+        }
     }
 }

@@ -40,6 +40,9 @@ final class Exchange implements Request.Responder {
     /** 0 while no thread handles the request. */
     private volatile long handlingStartedNs;
 
+    /** It is not volatile, since a thread only compares it with itself. */
+    private Thread handlingThread;
+
     private volatile long handledNs;
     private volatile long firstHandlingNs;
     private volatile long repliedNs;
@@ -101,6 +104,25 @@ final class Exchange implements Request.Responder {
     @Override
     public void reply(Request completedRequest, AbstractResponse responseBody) {
         repliedNs = System.nanoTime();
+        if (wouldLendThreadToPlugin()) {
+            dispatcher.execute(() -> send(responseBody));
+        } else {
+            send(responseBody);
+        }
+    }
+
+    /**
+     * The thread that completes a waiting request may be handling a follower's fetch or a controller's request, which must not wait for
+     * a quota callback. A waiting Fetch is completed on its own {@link #executor}.
+     */
+    private boolean wouldLendThreadToPlugin() {
+        return limits().hasPlugin()
+                && !Thread.currentThread().equals(handlingThread)
+                && apiKey() != ApiKeys.FETCH
+                && !request.isFromBroker();
+    }
+
+    private void send(AbstractResponse responseBody) {
         int throttleMs = throttleMs();
         EncodedResponse encoded;
         try {
@@ -182,8 +204,9 @@ final class Exchange implements Request.Responder {
     }
 
     /** Called by the handler thread when it starts with the request. */
-    void handlingStarted() {
-        handlingStartedNs = System.nanoTime();
+    void handlingStarted(long nowNs) {
+        handlingThread = Thread.currentThread();
+        handlingStartedNs = nowNs;
         if (firstHandlingNs == 0) {
             firstHandlingNs = handlingStartedNs;
         }
@@ -199,6 +222,7 @@ final class Exchange implements Request.Responder {
         long before = handledNs;
         handledNs = before + stepNs;
         handlingStartedNs = 0;
+        handlingThread = null;
         return stepNs;
     }
 

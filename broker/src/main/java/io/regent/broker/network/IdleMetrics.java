@@ -1,6 +1,7 @@
 package io.regent.broker.network;
 
 import com.yammer.metrics.core.Meter;
+import io.regent.broker.network.transport.ServingLoop;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Queue;
@@ -21,14 +22,32 @@ final class IdleMetrics implements AutoCloseable {
     private final KafkaMetricsGroup pool = new KafkaMetricsGroup("kafka.server", "KafkaRequestHandlerPool");
     private final KafkaMetricsGroup server = new KafkaMetricsGroup("kafka.network", "SocketServer");
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    private final Queue<Thread> networkThreads = new ConcurrentLinkedQueue<>();
+    private final Queue<NetworkThread> networkThreads = new ConcurrentLinkedQueue<>();
     /** The rates of this meter are the fraction of time that the average handler was idle. */
     private final Meter handlersIdle = pool.newMeter(HANDLERS, "percent", TimeUnit.NANOSECONDS);
 
     private long measuredNs = System.nanoTime();
     private long handlersBusyNs;
-    private long networkBusyNs;
     private volatile double networkIdle = 1;
+
+    private final class NetworkThread {
+        private final Thread thread;
+        private long cpuNs;
+        private long workNs;
+
+        NetworkThread(Thread thread) {
+            this.thread = thread;
+        }
+
+        /** The busy time since the last call. Processor time omits waits for a disk, and the loop's figure omits reads of sockets. */
+        long takeBusyNs() {
+            long cpuBeforeNs = cpuNs;
+            long workBeforeNs = workNs;
+            cpuNs = Math.max(0, threads.getThreadCpuTime(thread.threadId()));
+            workNs = ServingLoop.workNs(thread);
+            return Math.max(cpuNs - cpuBeforeNs, workNs - workBeforeNs);
+        }
+    }
 
     IdleMetrics() {
         server.newGauge(NETWORK, () -> networkIdle);
@@ -38,7 +57,7 @@ final class IdleMetrics implements AutoCloseable {
     ThreadFactory watching(ThreadFactory factory) {
         return task -> {
             Thread thread = factory.newThread(task);
-            networkThreads.add(thread);
+            networkThreads.add(new NetworkThread(thread));
             return thread;
         };
     }
@@ -52,16 +71,15 @@ final class IdleMetrics implements AutoCloseable {
         long nowNs = System.nanoTime();
         long elapsedNs = nowNs - measuredNs;
         handlersIdle.mark(Math.clamp(elapsedNs - (busyNs - handlersBusyNs) / handlers, 0, elapsedNs));
-        // Network threads block only to wait for work, so their busy time equals their CPU time.
-        networkThreads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
-        long cpuNs = networkThreads.stream()
-                .mapToLong(thread -> Math.max(0, threads.getThreadCpuTime(thread.threadId())))
-                .sum();
-        double busy = (double) (cpuNs - networkBusyNs) / elapsedNs / Math.max(1, networkThreads.size());
+        networkThreads.removeIf(each -> each.thread.getState() == Thread.State.TERMINATED);
+        long networkBusyNs = 0;
+        for (NetworkThread each : networkThreads) {
+            networkBusyNs += each.takeBusyNs();
+        }
+        double busy = (double) networkBusyNs / elapsedNs / Math.max(1, networkThreads.size());
         networkIdle = Math.clamp(1 - busy, 0, 1);
         measuredNs = nowNs;
         handlersBusyNs = busyNs;
-        networkBusyNs = cpuNs;
     }
 
     @Override

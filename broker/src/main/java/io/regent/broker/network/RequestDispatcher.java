@@ -2,13 +2,13 @@ package io.regent.broker.network;
 
 import io.regent.broker.network.transport.ServingLoop;
 import io.regent.broker.threads.Blocking;
+import io.regent.broker.threads.BusyTime;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -36,7 +36,7 @@ final class RequestDispatcher {
     private final int maxQueued;
     private final HandlerThreads threads;
     private final AtomicInteger queued = new AtomicInteger();
-    private final LongAdder busyNanos = new LongAdder();
+    private final BusyTime busy = new BusyTime();
     private final Queue<Connection> parked = new ConcurrentLinkedQueue<>();
     private volatile boolean stopped;
 
@@ -92,7 +92,7 @@ final class RequestDispatcher {
             if (stopped) {
                 exchange.releaseMemory();
             } else {
-                var unused = step(exchange, () -> handle(exchange));
+                step(exchange, () -> handle(exchange));
             }
         }
 
@@ -114,7 +114,7 @@ final class RequestDispatcher {
         public void run() {
             queued.decrementAndGet();
             resumeOne();
-            busyNanos.add(step(exchange, () -> handle(exchange)));
+            step(exchange, () -> handle(exchange));
             LockSupport.parkNanos(traffic.pauseNs(exchange.handledNanos(), queued.get()));
         }
     }
@@ -124,17 +124,31 @@ final class RequestDispatcher {
         ServingLoop.Job job = new ServingLoop.Job() {
             @Override
             public void runHere() {
-                work.run();
+                runMeasured(work);
             }
 
             @Override
             public void runElsewhere() {
-                var unused = threads.execute(work, true);
+                var unused = threads.execute(() -> runMeasured(work), true);
             }
         };
         if (!connection.wasQuick()
                 || !connection.laterOnEventLoop(() -> connection.loop().add(job))) {
             job.runElsewhere();
+        }
+    }
+
+    /** Runs the work on a handler thread. */
+    void execute(Runnable work) {
+        var unused = threads.execute(() -> runMeasured(work), false);
+    }
+
+    private void runMeasured(Runnable work) {
+        busy.begin(System.nanoTime());
+        try {
+            work.run();
+        } finally {
+            busy.end(System.nanoTime());
         }
     }
 
@@ -152,21 +166,19 @@ final class RequestDispatcher {
 
     /** How long all threads together have been busy since the start. */
     long busyNanos() {
-        return busyNanos.sum();
+        return busy.totalNs(System.nanoTime());
     }
 
-    /**
-     * A request stays in progress until its continuation returns.
-     *
-     * @return how long the step took, in nanoseconds
-     */
-    private long step(Exchange exchange, Runnable step) {
-        long tookNs;
-        exchange.handlingStarted();
+    /** A request stays in progress until its continuation returns. */
+    private void step(Exchange exchange, Runnable step) {
+        long startNs = System.nanoTime();
+        busy.begin(startNs);
+        exchange.handlingStarted(startNs);
         try {
             step.run();
         } finally {
-            tookNs = exchange.handlingEnded();
+            long tookNs = exchange.handlingEnded();
+            busy.end(startNs + tookNs);
             exchange.connection().handled(!Blocking.takeAnnouncement() && tookNs <= MAX_QUICK_NS);
             Optional<Exchange.Continuation> continuation = exchange.takeContinuation();
             if (continuation.isPresent()) {
@@ -176,13 +188,11 @@ final class RequestDispatcher {
                 exchange.connection().handlerReturned(exchange);
             }
         }
-        return tookNs;
     }
 
     private void continueLater(Exchange exchange, Exchange.Continuation continuation) {
         var unused = continuation.awaited().whenComplete((done, failure) -> {
-            if (!threads.execute(
-                    () -> busyNanos.add(step(exchange, continuation.work())), handler.isQuick(exchange.apiKey()))) {
+            if (!threads.execute(() -> step(exchange, continuation.work()), handler.isQuick(exchange.apiKey()))) {
                 exchange.releaseMemory();
             }
         });

@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 import org.apache.kafka.common.network.ListenerName;
 
 /**
- * Decides how long to throttle clients that exceed their quotas. Any thread may call it; it never blocks.
+ * Decides how long to throttle clients that exceed their quotas. Any thread may call it; only a plug-in may block.
  */
 public interface TrafficLimits {
     /** Throttles nobody. */
@@ -36,6 +36,11 @@ public interface TrafficLimits {
     /** If false, {@link #throttleMs} returns 0 for every request, and a caller need not measure one. */
     default boolean hasClientQuotas() {
         return true;
+    }
+
+    /** Whether a plug-in decides the quotas of clients. */
+    default boolean hasPlugin() {
+        return false;
     }
 
     /** Counts a request, and returns how long to stop reading from its connection, in ms. Called once per request. */

@@ -109,6 +109,11 @@ public final class ClientQuotas implements TrafficLimits {
     }
 
     @Override
+    public boolean hasPlugin() {
+        return source instanceof CallbackQuotas;
+    }
+
+    @Override
     public int throttleMs(ServedRequest served) {
         if (source.isEmpty()) {
             return 0;

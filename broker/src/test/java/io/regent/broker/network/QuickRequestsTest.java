@@ -3,6 +3,8 @@ package io.regent.broker.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.yammer.metrics.core.Gauge;
+import com.yammer.metrics.core.Meter;
 import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -28,6 +31,8 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -170,5 +175,46 @@ class QuickRequestsTest {
                 }
             }
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aNetworkThreadThatWaitsForADiskIsBusyInBothIdleMetrics() throws Exception {
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        RequestHandler handler = request -> {
+            // On a busy machine a request may go to a handler thread instead.
+            if (Thread.currentThread().getName().startsWith("network-")) {
+                disk.join();
+            }
+            acknowledge(request);
+        };
+        try (TestServer server = new TestServer(
+                        SocketTransport.preferred(),
+                        quick(handler),
+                        Map.of("num.network.threads", "1", "num.io.threads", "1"));
+                TestClient client = server.connect()) {
+            try {
+                await().atMost(TIMEOUT).until(() -> {
+                    send(client, "stalled", value(0, 10), 0);
+                    return (double) ((Gauge<?>) metric("NetworkProcessorAvgIdlePercent")).value() < 0.1;
+                });
+                Meter handlersIdleNs = (Meter) metric("RequestHandlerAvgIdlePercent");
+                AtomicLong before = new AtomicLong(handlersIdleNs.count());
+                await().pollInterval(Duration.ofMillis(1_500)).atMost(TIMEOUT).until(() -> {
+                    long now = handlersIdleNs.count();
+                    return now - before.getAndSet(now) < TimeUnit.MILLISECONDS.toNanos(100);
+                });
+            } finally {
+                disk.complete(null);
+            }
+        }
+    }
+
+    private static Object metric(String name) {
+        return KafkaYammerMetrics.defaultRegistry().allMetrics().entrySet().stream()
+                .filter(metric -> metric.getKey().getName().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .getValue();
     }
 }

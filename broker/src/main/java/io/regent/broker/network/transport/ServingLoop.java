@@ -5,14 +5,13 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.regent.broker.threads.Blocking;
+import io.regent.broker.threads.BusyTime;
 import io.regent.controller.threads.EssentialThreads;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +36,6 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     /** A long turn flushes at this interval, so that clients can work while it lasts. */
     private static final long FLUSH_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    private static final long HANDED_OVER = Long.MIN_VALUE;
-
     /** Work that is cheaper on this thread than on another. Exactly one of its methods is called. */
     public interface Job {
 
@@ -55,21 +52,12 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     private final Queue<Queued> jobs = new ArrayDeque<>();
     private final Queue<Runnable> flushes = new ArrayDeque<>();
 
-    /** Null while the loop's thread runs a job and the stand-in has not taken over. */
-    private volatile Thread owner;
-
-    /** The number of the job that runs; its negative after it; or {@link #HANDED_OVER}. The thread that changes it from a job's number decides who owns the loop. */
-    private final AtomicLong running = new AtomicLong();
-
-    /** Confined to the loop's thread. */
-    private long jobCount = 1;
+    private final LoopOwnership ownership = new LoopOwnership();
 
     private final long maxWaitNs;
     private Thread thread;
     private final Thread standIn;
     private volatile boolean standInSleeps;
-    private volatile boolean wantedBack;
-    private final Semaphore givenBack = new Semaphore(0);
 
     /** Makes the threads of loops. */
     public static final class Threads extends DefaultThreadFactory {
@@ -84,6 +72,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     }
 
     private static final class LoopThread extends FastThreadLocalThread implements Blocking.Replaceable {
+        private final BusyTime work = new BusyTime();
         private ServingLoop loop;
 
         LoopThread(ThreadGroup group, Runnable task, String name) {
@@ -110,7 +99,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
 
     @Override
     public boolean inEventLoop(Thread thread) {
-        return thread == owner;
+        return ownership.isOwner(thread);
     }
 
     /** The loop's own thread and its stand-in. On the loop only. */
@@ -118,9 +107,14 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         return List.of(thread, standIn);
     }
 
+    /** How long a thread from {@link Threads} has spent on tasks, jobs and flushes, including their waits. Any thread may call it. */
+    public static long workNs(Thread thread) {
+        return ((LoopThread) thread).work.totalNs(System.nanoTime());
+    }
+
     /** Whether a job would probably run here. On the loop only. */
     public boolean takesJobs() {
-        return owner != standIn && !isShuttingDown();
+        return !ownership.isOwner(standIn) && !isShuttingDown();
     }
 
     /** Runs the job after those that wait. On the loop only. */
@@ -146,19 +140,22 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     protected void run() {
         thread = Thread.currentThread();
         ((LoopThread) thread).loop = this;
-        owner = thread;
+        BusyTime work = ((LoopThread) thread).work;
+        ownership.start();
         ioHandler().initialize();
         standIn.start();
         var unused = terminationFuture().addListener(ended -> LockSupport.unpark(standIn));
         do {
-            turn();
+            runIo();
+            work.begin(System.nanoTime());
+            finishTurn();
+            work.end(System.nanoTime());
         } while (!confirmShutdown());
         // The shutdown may have begun after the last turn had looked at its jobs.
         jobs.forEach(left -> left.job().runElsewhere());
     }
 
-    private void turn() {
-        runIo();
+    private void finishTurn() {
         if (isShuttingDown()) {
             ioHandler().prepareToDestroy();
         }
@@ -200,9 +197,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     }
 
     private void runWithoutLoop(Job job) {
-        long number = ++jobCount;
-        owner = null;
-        running.set(number);
+        ownership.beginJob();
         if (standInSleeps) {
             standInSleeps = false;
             LockSupport.unpark(standIn);
@@ -212,19 +207,18 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         } catch (Throwable e) {
             LOG.error("Unexpected error while handling a request", e);
         } finally {
-            if (!running.compareAndSet(number, -number)) {
-                wantedBack = true;
-                // As a task, since a plain wake-up is lost if the stand-in is not waiting yet.
-                execute(() -> {});
-                givenBack.acquireUninterruptibly();
-            }
-            owner = thread;
+            ownership.endJob(this::wakeStandIn);
         }
+    }
+
+    /** It submits a task, since a plain wake-up is lost if the stand-in is not waiting yet. */
+    private void wakeStandIn() {
+        execute(() -> {});
     }
 
     /** Called by the loop's thread. Does nothing outside a job. */
     private void handOver() {
-        if (running.compareAndSet(jobCount, HANDED_OVER)) {
+        if (ownership.handOver(ownership.state())) {
             LockSupport.unpark(standIn);
         }
     }
@@ -232,16 +226,16 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     /** The stand-in's thread. It sleeps while no job runs. */
     private void watch() {
         while (!isTerminated()) {
-            long before = running.get();
-            if (before == HANDED_OVER) {
-                standIn();
+            long before = ownership.state();
+            if (before == LoopOwnership.HANDED_OVER) {
+                ownership.standIn(this::turnOfStandIn);
                 continue;
             }
             long deadlineNs = System.nanoTime() + WATCH_NS;
             LockSupport.parkNanos(WATCH_NS);
             if (before > 0 && System.nanoTime() - deadlineNs >= 0) {
-                running.compareAndSet(before, HANDED_OVER);
-            } else if (before <= 0 && running.get() == before) {
+                ownership.handOver(before);
+            } else if (before <= 0 && ownership.state() == before) {
                 sleepUntilNextJob(before);
             }
         }
@@ -249,25 +243,19 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
 
     private void sleepUntilNextJob(long last) {
         standInSleeps = true;
-        if (running.get() == last && !isTerminated()) {
+        if (ownership.state() == last && !isTerminated()) {
             LockSupport.park();
         }
     }
 
-    private void standIn() {
-        owner = standIn;
-        while (!wantedBack) {
-            try {
-                turn();
-            } catch (Throwable e) {
-                // If this thread ended, the loop's own would wait for it forever.
-                EssentialThreads.taskFailed(e);
-                LOG.error("Unexpected error in a network thread", e);
-            }
+    private void turnOfStandIn() {
+        try {
+            runIo();
+            finishTurn();
+        } catch (Throwable e) {
+            // If this thread ended, the loop's own would wait for it forever.
+            EssentialThreads.taskFailed(e);
+            LOG.error("Unexpected error in a network thread", e);
         }
-        wantedBack = false;
-        owner = null;
-        running.set(0);
-        givenBack.release();
     }
 }

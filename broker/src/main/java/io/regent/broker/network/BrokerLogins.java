@@ -1,6 +1,6 @@
 package io.regent.broker.network;
 
-import io.regent.broker.network.login.SecuritySettings;
+import io.regent.broker.network.login.ListenerSecurity;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -8,18 +8,21 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /** Decides, once for each login, whether a connection may be a broker's. Only then can its requests use what is reserved for brokers. */
-record BrokerLogins(SecuritySettings listener, Optional<Authorizer> authorizer) {
+record BrokerLogins(ListenerSecurity listener, Optional<Authorizer> authorizer) {
 
-    /** Without an authorizer, any client of the inter-broker listener may send a controller's requests anyway. */
+    /**
+     * Every listener counts, since brokers use different ones while the inter-broker listener is switched. Without an authorizer, any
+     * client of the inter-broker listener may send a controller's requests anyway.
+     */
     boolean includes(AuthorizableRequestContext login) {
-        if (!listener.interBroker()) {
-            return false;
-        }
         if (authorizer.isPresent()) {
             return new Access(authorizer, login).unaudited().allowsOnCluster(AclOperation.CLUSTER_ACTION);
         }
         KafkaPrincipal principal = login.principal();
-        return !listener.identifiesClients()
+        if (!listener.settings().interBroker() && !listener.isOfNode(principal)) {
+            return false;
+        }
+        return !listener.settings().identifiesClients()
                 || !(principal.equals(KafkaPrincipal.ANONYMOUS) || principal.tokenAuthenticated());
     }
 }

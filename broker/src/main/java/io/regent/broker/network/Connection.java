@@ -82,6 +82,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private RequestMemory memory;
 
     private boolean inputEnded;
+    /** Whether a request was refused. Earlier requests still get their responses, and all later bytes are discarded. */
+    private boolean refused;
+
     private boolean parked;
     private int throttles;
     private boolean closing;
@@ -136,6 +139,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     @Override
+    public boolean hasAuthorizer() {
+        return authorizer.isPresent();
+    }
+
+    @Override
     public void loginContinues() {
         run(this::decodeUnread);
     }
@@ -174,7 +182,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (closing) {
+        if (closing || refused) {
             bytes.release();
             return;
         }
@@ -200,8 +208,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             }
         } catch (InvalidReceiveException | InvalidRequestException e) {
             LOG.info("Closing connection {}: {}", decoder.connectionId(), e.getMessage());
-            inputEnded = true;
-            releaseUnread();
+            refuseInput();
         }
         if (inputEnded && unread == null) {
             discardIncompleteRequest();
@@ -211,6 +218,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         context.channel().config().setAutoRead(wantsBytes());
         dispatchNext();
         closeIfDone();
+    }
+
+    /** It is not enough to stop reading, since TLS still passes on the records that it has received. */
+    private void refuseInput() {
+        refused = true;
+        inputEnded = true;
+        releaseUnread();
+        discardIncompleteRequest();
     }
 
     /** Decodes up to the end of a request; false if the limits allow none now. */
@@ -271,6 +286,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                 ? Math.max(sentAhead + 1, FrameAssembler.framesIn(behind, TrafficClass.BULK_FROM_SENT_AHEAD))
                 : 0;
         classify(request.header.apiKey(), frameBytes);
+        if (isOfBroker()) {
+            login.brokerRecognized();
+        }
         exchanges.add(new Exchange(this, dispatchers.of(traffic), memory, request, frame.retain(), body));
         memory.hold(frameBytes);
         // The request may have been read long ago, and may get no response.
@@ -427,6 +445,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     void completed(Exchange exchange) {
         exchange.markCompleted();
         if (!closing) {
+            if (exchange.disconnectReason() != null) {
+                refuseInput();
+            }
             writeResponses();
             dispatchNext();
         }

@@ -86,7 +86,7 @@ final class ExchangeQueue {
         unhandledBytes = 0;
     }
 
-    /** The request that may be handled now; null when there is none or it must wait for an earlier one. */
+    /** The request that may be handled now; null when there is none, or an earlier one is in progress or was refused. */
     Exchange nextToHandle() {
         boolean pendingBefore = false;
         for (Exchange exchange : exchanges) {
@@ -94,7 +94,9 @@ final class ExchangeQueue {
             if (!exchange.isDispatched()) {
                 return pendingBefore && !produce ? null : exchange;
             }
-            if (!exchange.hasHandlerReturned() || (!exchange.isCompleted() && !produce)) {
+            if (exchange.disconnectReason() != null
+                    || !exchange.hasHandlerReturned()
+                    || (!exchange.isCompleted() && !produce)) {
                 return null;
             }
             pendingBefore |= !exchange.isCompleted();

@@ -15,7 +15,6 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,10 +140,9 @@ public final class Request {
                 : (int) Math.max(1, throttleMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - throttledAtNs));
     }
 
-    /** Whether the controller or another broker sent it. On PLAINTEXT without an authorizer, nothing can refute such a claim. */
+    /** Whether the controller or another broker sent it. Without an authorizer, nothing can refute such a claim. */
     public boolean isFromBroker() {
-        if (!context.fromPrivilegedListener
-                && (context.securityProtocol != SecurityProtocol.PLAINTEXT || access().isRestricted())) {
+        if (!context.fromPrivilegedListener && access().isRestricted()) {
             return false;
         }
         return body instanceof FetchRequest fetch

@@ -308,7 +308,7 @@ public final class RequestServer implements AutoCloseable {
         try {
             IdleTimeout idleTimeout = new IdleTimeout(settings.connectionsMaxIdleMs());
             connection = new Connection(
-                    decoder(listener, channel),
+                    decoder(listener, parts.security(), channel),
                     dispatchers,
                     metrics,
                     transfers,
@@ -343,7 +343,7 @@ public final class RequestServer implements AutoCloseable {
     }
 
     /** The connection's id has Kafka's format: local address, remote address and a number. */
-    private RequestDecoder decoder(ListenerSettings listener, SocketChannel channel) {
+    private RequestDecoder decoder(ListenerSettings listener, ListenerSecurity security, SocketChannel channel) {
         InetSocketAddress local = channel.localAddress();
         InetSocketAddress peer = channel.remoteAddress();
         String id = local.getAddress().getHostAddress() + ":" + local.getPort() + "-"
@@ -353,7 +353,7 @@ public final class RequestServer implements AutoCloseable {
                 peer,
                 listener.name(),
                 listener.security().protocol(),
-                new BrokerLogins(listener.security(), authorizer)::includes);
+                new BrokerLogins(security, authorizer)::includes);
     }
 
     /** Runs the task on every thread that serves connections. While it blocks, new connections wait in the kernel. */

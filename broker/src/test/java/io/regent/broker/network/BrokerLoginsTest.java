@@ -12,11 +12,13 @@ import io.regent.broker.network.transport.SocketTransport;
 import io.regent.broker.security.TestCertificates;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +36,12 @@ class BrokerLoginsTest {
             client.call(request);
         }
         Request handled = server.requests.getLast();
-        assertThat(TrafficClass.isFromBroker(handled.context())).isEqualTo(handled.isFromBroker());
-        return handled.isFromBroker();
+        boolean counts = TrafficClass.isFromBroker(handled.context());
+        assertThat(handled.isFromBroker())
+                .as("is exempt from quotas")
+                .isEqualTo(counts
+                        || (request instanceof FetchRequest && !handled.access().isRestricted()));
+        return counts;
     }
 
     private static AbstractRequest followersFetch() {
@@ -43,11 +49,16 @@ class BrokerLoginsTest {
     }
 
     private static SecuredServer withSuperUser(SecurityProtocol protocol, String superUser) throws Exception {
+        return withSuperUser(protocol, superUser, Map.of());
+    }
+
+    private static SecuredServer withSuperUser(SecurityProtocol protocol, String superUser, Map<String, String> keys)
+            throws Exception {
         StandardAuthorizer authorizer = new StandardAuthorizer();
         authorizer.configure(Map.of("super.users", superUser));
         authorizer.completeInitialLoad();
         return new SecuredServer(
-                protocol, Map.of(), SocketTransport.preferred(), server -> server.authorizeWith(authorizer));
+                protocol, keys, SocketTransport.preferred(), server -> server.authorizeWith(authorizer));
     }
 
     @Test
@@ -86,14 +97,33 @@ class BrokerLoginsTest {
     }
 
     @Test
-    void nobodyCountsOnASecuredListenerForClients() throws Exception {
+    void aBrokerCountsOnEveryListenerAndAnotherUserDoesNot() throws Exception {
         Map<String, String> keys = Map.of(
                 "listeners", "SECURED://127.0.0.1:0,BROKERS://127.0.0.1:0",
                 "listener.security.protocol.map", "SECURED:SASL_PLAINTEXT,BROKERS:PLAINTEXT",
                 "inter.broker.listener.name", "BROKERS");
-        try (SecuredServer server = new SecuredServer(SASL_PLAINTEXT, keys)) {
+        try (SecuredServer server = withSuperUser(SASL_PLAINTEXT, "User:alice", keys)) {
             assertThat(countsAsBroker(server, alice(), BROKERS_CLIENT_ID, followersFetch()))
+                    .isTrue();
+            assertThat(countsAsBroker(server, login("PLAIN", "bob", PASSWORD), BROKERS_CLIENT_ID, followersFetch()))
                     .isFalse();
+        }
+        String jaas = PlainLoginModule.class.getName() + " required username=alice user_alice=\"" + PASSWORD
+                + "\" user_bob=\"" + PASSWORD + "\";";
+        for (Map<String, String> naming :
+                List.of(Map.of("super.users", "User:x; User:alice"), Map.of(SecuredServer.jaasKey("PLAIN"), jaas))) {
+            Map<String, String> all = new HashMap<>(keys);
+            all.putAll(naming);
+            try (SecuredServer withoutAuthorizer = new SecuredServer(SASL_PLAINTEXT, all)) {
+                assertThat(countsAsBroker(withoutAuthorizer, alice(), BROKERS_CLIENT_ID, followersFetch()))
+                        .isTrue();
+                assertThat(countsAsBroker(
+                                withoutAuthorizer,
+                                login("PLAIN", "bob", PASSWORD),
+                                BROKERS_CLIENT_ID,
+                                followersFetch()))
+                        .isFalse();
+            }
         }
     }
 }

@@ -79,7 +79,7 @@ class SaslLoginTest {
     @ParameterizedTest
     @CsvSource({
         "PLAIN,Authentication failed: Invalid username or password,Invalid username or password",
-        "SCRAM-SHA-256,Authentication failed during authentication due to invalid credentials with SASL mechanism SCRAM-SHA-256,Invalid client credentials"
+        "SCRAM-SHA-256,Authentication failed during authentication due to invalid credentials with SASL mechanism SCRAM-SHA-256,Invalid client credentials (user alice)"
     })
     void aWrongPasswordIsRefusedAfterTheDelayAndLoggedWithoutThePassword(
             String mechanism, String onTheWire, String inTheLog) throws Exception {

@@ -247,7 +247,7 @@ class TlsListenerTest {
         }
     }
 
-    private static SSLSocket socketTo(SecuredServer server) throws Exception {
+    static SSLSocket socketTo(SecuredServer server) throws Exception {
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(KeyStore.getInstance(
                 Path.of(TestCertificates.trust().get("ssl.truststore.location")).toFile(),

@@ -72,7 +72,7 @@ final class FailureLog {
         return String.join(": ", messages);
     }
 
-    private static String printable(String message) {
+    static String printable(String message) {
         String head = message.length() > MAX_MESSAGE_CHARS ? message.substring(0, MAX_MESSAGE_CHARS) + "..." : message;
         return UNPRINTABLE
                 .matcher(QUOTED_MESSAGE.matcher(head).replaceFirst(""))

@@ -1,17 +1,15 @@
 package io.regent.broker.network.login;
 
 import io.netty.channel.socket.SocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.broker.security.sasl.SaslServers;
 import io.regent.broker.security.tls.TlsContext;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.security.CredentialProvider;
@@ -21,11 +19,6 @@ import org.apache.kafka.security.CredentialProvider;
  * Any thread may call it.
  */
 public final class ListenerSecurity implements AutoCloseable {
-    /** More than handshakes can keep busy, since callback handlers may wait for a directory server. */
-    static final int THREADS = 8;
-
-    private static final int THREAD_IDLE_SECONDS = 30;
-
     /** The share of the heap for the connections that have not logged in. */
     private static final int PENDING_SHARE_OF_HEAP = 16;
 
@@ -35,10 +28,11 @@ public final class ListenerSecurity implements AutoCloseable {
     final PendingLogins pending = new PendingLogins(Runtime.getRuntime().maxMemory() / PENDING_SHARE_OF_HEAP);
     final LoginMetrics metrics;
     final FailureLog failures;
-    /** Its queue has at most one task for each of the {@link #pending} logins. */
-    final ThreadPoolExecutor threads;
+    final LoginThreads threads;
+    final LikelyBrokers likelyBrokers = new LikelyBrokers();
 
     private final Optional<TlsContext> tls;
+    private final Set<String> nodePrincipals;
 
     /**
      * Reads the key stores and logs in to JAAS.
@@ -71,20 +65,19 @@ public final class ListenerSecurity implements AutoCloseable {
             tls.ifPresent(TlsContext::close);
             throw e;
         }
+        nodePrincipals = NodePrincipals.of(settings);
         metrics = new LoginMetrics(settings.listener());
         failures = new FailureLog(settings.listener());
-        threads = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                THREAD_IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("login-" + settings.listener().value(), true));
-        threads.allowCoreThreadTimeOut(true);
+        threads = new LoginThreads(settings.listener());
     }
 
     public SecuritySettings settings() {
         return settings;
+    }
+
+    /** See {@link NodePrincipals#of}. */
+    public boolean isOfNode(KafkaPrincipal principal) {
+        return nodePrincipals.contains(principal.getPrincipalType() + ":" + principal.getName());
     }
 
     public Optional<TlsContext> tls() {
@@ -98,10 +91,10 @@ public final class ListenerSecurity implements AutoCloseable {
         }
     }
 
-    /** Adds what the protocol needs to the pipeline of a new connection. On PLAINTEXT that is nothing, and the owner is notified at once. */
+    /** Adds what the protocol needs to the pipeline of a new connection. On PLAINTEXT without plug-ins that is nothing, and the owner is notified at once. */
     public Login begin(SocketChannel channel, String connectionId, Login.Owner owner) {
         String peer = channel.remoteAddress().getAddress().getHostAddress();
-        if (settings.protocol() == SecurityProtocol.PLAINTEXT) {
+        if (settings.protocol() == SecurityProtocol.PLAINTEXT && !principals.isPlugin() && !owner.hasAuthorizer()) {
             owner.loggedIn(
                     principals.of(new PlaintextAuthenticationContext(
                             channel.remoteAddress().getAddress(),
@@ -120,7 +113,7 @@ public final class ListenerSecurity implements AutoCloseable {
     /** After the listener's connections are closed. */
     @Override
     public void close() {
-        threads.shutdownNow();
+        threads.close();
         metrics.close();
         sasl.ifPresent(SaslServers::close);
         tls.ifPresent(TlsContext::close);

@@ -8,7 +8,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** The login of one connection, as the decoding of its requests sees it. Confined to the connection's event loop. */
 public interface Login {
-    /** That of PLAINTEXT, which is complete from the start. */
+    /** That of PLAINTEXT without plug-ins, which is complete from the start. */
     Login NONE = new Login() {
         @Override
         public boolean isComplete() {
@@ -36,6 +36,9 @@ public interface Login {
         /** Called after each login and re-authentication, on a thread that may block. An exception closes the connection. */
         void loggedIn(KafkaPrincipal principal, ClientInformation client);
 
+        /** Whether {@link #loggedIn} calls an authorizer, which may block. */
+        boolean hasAuthorizer();
+
         /** Called on the event loop when the login is no longer {@linkplain Login#isBusy busy}. */
         void loginContinues();
     }
@@ -56,4 +59,7 @@ public interface Login {
      * @throws InvalidRequestException if the session has expired
      */
     boolean intercepts(ByteBuffer frame);
+
+    /** Called for each request that counts as a broker's. That broker's later logins do not wait for those of clients. */
+    default void brokerRecognized() {}
 }

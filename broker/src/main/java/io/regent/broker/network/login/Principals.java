@@ -13,6 +13,7 @@ import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import org.apache.kafka.common.utils.Utils;
@@ -75,6 +76,12 @@ final class Principals {
         } catch (IllegalArgumentException noDefault) {
             return "";
         }
+    }
+
+    /** Whether the builder is a plug-in, which may block. */
+    boolean isPlugin() {
+        Object named = config.get(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG);
+        return isBuilder && named != null && !named.equals(DefaultKafkaPrincipalBuilder.class);
     }
 
     /** Each login gets a builder of its own, as in Kafka: builders need not be thread-safe. */

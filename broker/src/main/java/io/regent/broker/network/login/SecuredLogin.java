@@ -12,6 +12,7 @@ import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.regent.broker.network.decode.FrameAssembler;
 import io.regent.broker.network.decode.LoginFrames;
+import io.regent.broker.network.login.LoginThreads.Lane;
 import io.regent.broker.security.sasl.ServerExchange;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,16 +25,21 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.InvalidReceiveException;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 
 /**
  * Takes one connection through the TLS handshake, the SASL login and re-authentications, and closes it if one fails or takes too long.
+ * On PLAINTEXT it only keeps a principal builder and an authorizer off the threads of the network.
  *
  * <p>It stands in the pipeline in front of TLS, where it sees every byte. Its state is confined to the event loop. What computes much or
  * may block runs as a step on the listener's login threads, one step at a time, and the socket is not read meanwhile.
@@ -46,7 +52,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
 
     private enum State {
         TLS_HANDSHAKE,
-        /** SASL, or on an SSL listener the naming of the principal. */
+        /** SASL, or on other listeners the naming of the principal. */
         AUTHENTICATING,
         COMPLETE,
         /** Refused or closed. */
@@ -64,6 +70,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     private ChannelHandlerContext context;
     private State state = State.AUTHENTICATING;
     private boolean reauthenticating;
+    private boolean ofBroker;
     private boolean inputEnded;
     private long beganNs;
     private long receivedBytes;
@@ -71,7 +78,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     /** Null unless a step is queued or running. */
     private Runnable step;
     /** What waits for the end of {@link #step}; null if nothing does. */
-    private Callable<Runnable> nextStep;
+    private Runnable nextStep;
 
     private Optional<SSLSession> tlsSession = Optional.empty();
     // A running step owns these two. The exchange is null until the first frame.
@@ -139,7 +146,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     }
 
     private void runTlsTask(Runnable task) {
-        run(() -> {
+        run(Lane.HANDSHAKES, () -> {
             task.run();
             return () -> {};
         });
@@ -152,13 +159,42 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         state = State.AUTHENTICATING;
         tlsSession = Optional.of(session);
         if (listener.sasl.isEmpty()) {
-            run(() -> {
-                String name = listener.settings.listener().value();
-                owner.loggedIn(
-                        listener.principals.of(new SslAuthenticationContext(session, peer.getAddress(), name)),
-                        ClientInformation.EMPTY);
-                return this::complete;
-            });
+            identify(new SslAuthenticationContext(
+                    session, peer.getAddress(), listener.settings.listener().value()));
+        }
+    }
+
+    /** Completes a login without SASL. */
+    private void identify(AuthenticationContext evidence) {
+        run(laneOfPlugins(), () -> {
+            owner.loggedIn(listener.principals.of(evidence), ClientInformation.EMPTY);
+            return this::complete;
+        });
+    }
+
+    private Lane laneOfPlugins() {
+        return listener.likelyBrokers.includes(claim()) ? Lane.LIKELY_BROKERS : Lane.CLIENTS;
+    }
+
+    private LikelyBrokers.Claim claim() {
+        String name =
+                frames.user().or(() -> tlsSession.map(SecuredLogin::subjectOf)).orElse("");
+        return new LikelyBrokers.Claim(peer.getAddress(), name, frames.clientId());
+    }
+
+    private static String subjectOf(SSLSession session) {
+        try {
+            return session.getPeerPrincipal().getName();
+        } catch (SSLPeerUnverifiedException noCertificate) {
+            return "";
+        }
+    }
+
+    @Override
+    public void brokerRecognized() {
+        if (!ofBroker) {
+            ofBroker = true;
+            listener.likelyBrokers.confirm(claim());
         }
     }
 
@@ -167,6 +203,10 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         context = added;
         begin();
         channel.closeFuture().addListener(closed -> release());
+        if (listener.settings.protocol() == SecurityProtocol.PLAINTEXT) {
+            identify(new PlaintextAuthenticationContext(
+                    peer.getAddress(), listener.settings.listener().value()));
+        }
     }
 
     private void begin() {
@@ -178,14 +218,21 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
                         () -> abort("it did not complete within regent.login.timeout.ms=" + timeoutMs),
                         timeoutMs,
                         TimeUnit.MILLISECONDS);
-        listener.pending.hold(this, 0);
+        countMemory();
+    }
+
+    /** A broker that re-authenticates is not counted, so that a flood of clients cannot evict it. */
+    private void countMemory() {
+        if (!ofBroker) {
+            listener.pending.hold(this, receivedBytes);
+        }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (state != State.COMPLETE && channel.isOpen()) {
             receivedBytes += ((ByteBuf) message).readableBytes();
-            listener.pending.hold(this, receivedBytes);
+            countMemory();
         }
         ctx.fireChannelRead(message);
     }
@@ -230,7 +277,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         try {
             ByteBuffer frame = assembler.next(received);
             if (frame != null) {
-                run(() -> saslStep(frame, () -> exchange.receive(withSize(frame))));
+                receive(frame, () -> exchange.receive(withSize(frame)));
             }
         } catch (InvalidReceiveException e) {
             refuse(e.getMessage(), NOTHING);
@@ -258,7 +305,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
             reauthenticating = true;
             frames = new LoginFrames();
             begin();
-            run(() -> saslStep(frame, () -> exchange.reauthenticate(frame, nowNs)));
+            receive(frame, () -> exchange.reauthenticate(frame, nowNs));
             return true;
         }
         if (exchange.hasExpired(nowNs)) {
@@ -268,9 +315,18 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         return false;
     }
 
+    /** Checks a frame, and passes it to the authenticator in the lane that its content calls for. */
+    private void receive(ByteBuffer frame, Callable<byte[]> authenticator) {
+        run(Lane.HANDSHAKES, () -> {
+            frames.check(frame);
+            return frames.hasTokens()
+                    ? () -> run(laneOfPlugins(), () -> saslStep(authenticator))
+                    : saslStep(authenticator);
+        });
+    }
+
     /** On a login thread. Returns what follows on the event loop. */
-    private Runnable saslStep(ByteBuffer frame, Callable<byte[]> authenticator) throws Exception {
-        frames.check(frame);
+    private Runnable saslStep(Callable<byte[]> authenticator) throws Exception {
         if (exchange == null) {
             exchange = listener.sasl.orElseThrow().open(connectionId, local, peer, tlsSession);
         }
@@ -279,7 +335,10 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
             response = authenticator.call();
         } catch (AuthenticationException e) {
             byte[] refusal = exchange.refusal();
-            return () -> refuse(FailureLog.reasonOf(e), refusal);
+            String user = frames.scramUser()
+                    .map(name -> " (user " + FailureLog.printable(name) + ")")
+                    .orElse("");
+            return () -> refuse(FailureLog.reasonOf(e) + user, refusal);
         }
         if (!exchange.isReady()) {
             return () -> send(response);
@@ -297,14 +356,14 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         }
     }
 
-    /** Runs the work on a login thread, and then its result on the event loop. */
-    private void run(Callable<Runnable> work) {
+    /** Runs the work on a login thread, and then its result on the event loop. All steps of a proven broker take its lane. */
+    private void run(Lane lane, Callable<Runnable> work) {
         if (state == State.ENDED) {
             return;
         }
         if (step != null) {
             // The TLS handler continues by itself after its task, possibly before that step has ended here.
-            nextStep = work;
+            nextStep = () -> run(lane, work);
             return;
         }
         step = () -> {
@@ -312,7 +371,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
             onEventLoop(() -> stepEnded(outcome));
         };
         try {
-            listener.threads.execute(step);
+            listener.threads.execute(ofBroker ? Lane.BROKERS : lane, step);
         } catch (RejectedExecutionException listenerClosed) {
             step = null;
             context.close();
@@ -329,7 +388,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     }
 
     private void stepEnded(Runnable outcome) {
-        Callable<Runnable> next = nextStep;
+        Runnable next = nextStep;
         step = null;
         nextStep = null;
         if (state == State.ENDED) {
@@ -338,7 +397,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         }
         outcome.run();
         if (next != null) {
-            run(next);
+            next.run();
         }
         closeIfHandshakeAbandoned();
         if (!isBusy()) {

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import javax.security.auth.Subject;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -20,6 +21,9 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /** Makes the logins of a broker's connections to one listener of the others. It keeps their credentials fresh until closed. Any thread. */
 public final class SaslClients implements AutoCloseable {
+    /** By this client id a listener knows that a login should not wait for those of clients. */
+    public static final String CLIENT_ID = "regent-node";
+
     private final Builder builder;
     private final boolean kerberos;
     private final Optional<String> user;
@@ -33,6 +37,7 @@ public final class SaslClients implements AutoCloseable {
         Map<String, Object> values = ListenerValues.of(config, listener);
         JaasContext entries = JaasEntries.load(listener, mechanism, values);
         builder = new Builder(listener, mechanism, Map.of(mechanism, entries));
+        values.put(CommonClientConfigs.CLIENT_ID_CONFIG, CLIENT_ID);
         builder.logIn(values);
         kerberos = SaslConfigs.GSSAPI_MECHANISM.equals(mechanism);
         user = mechanism.equals(PlainSaslServer.PLAIN_MECHANISM) || ScramMechanism.isScram(mechanism)

@@ -269,6 +269,9 @@ final class BrokerAssembly {
         DynamicListeners listeners =
                 new DynamicListeners(configuration.current(), server, outgoing, self.registrar(), expiry);
         configuration.dynamic().addListener(listeners);
+        if (!config.hasBrokerRole()) {
+            listeners.followFiles(storage.scheduler());
+        }
         return listeners;
     }
 

@@ -24,6 +24,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.server.util.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,11 +35,17 @@ import org.slf4j.LoggerFactory;
 final class DynamicListeners implements DynamicConfig.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicListeners.class);
 
+    /** A check only reads the modification times of the files. */
+    private static final long FILE_CHECK_INTERVAL_MS = 5_000;
+
     private final RequestServer server;
     private final List<OutgoingSecurity> outgoing;
     private final NodeRegistration registration;
     private final CertificateExpiry expiry;
     private BrokerConfig applied;
+
+    /** Why the changed files of a listener were last refused, so that each reason is logged once. */
+    private final Map<ListenerName, String> refusals = new HashMap<>();
 
     /** @param atStart the configuration with which the server and the outgoing connections were set up */
     DynamicListeners(
@@ -99,6 +106,25 @@ final class DynamicListeners implements DynamicConfig.Listener {
         changes.kept().forEach(endpoint -> logDeferred(changes, ListenerConfig.nameOf(endpoint)));
         forKeptTls(changes, changes::changesStores, this::renew);
         withTls(applied, changes.opened()).forEach(stores -> report(findings(stores)));
+    }
+
+    /** Renews stores whenever their files change. A standby controller-only node is in no metadata, so no request can tell it to. */
+    void followFiles(Scheduler scheduler) {
+        var unused = scheduler.schedule(
+                "store-files", this::reloadChangedFiles, FILE_CHECK_INTERVAL_MS, FILE_CHECK_INTERVAL_MS);
+    }
+
+    private synchronized void reloadChangedFiles() {
+        for (ListenerStores stores : ListenerStores.of(applied)) {
+            try {
+                forKeptTls(new ListenerChanges(applied, applied), stores.name()::equals, this::renew);
+                refusals.remove(stores.name());
+            } catch (ConfigException e) {
+                if (!e.getMessage().equals(refusals.put(stores.name(), e.getMessage()))) {
+                    LOG.warn("A store has changed, but the previous one stays in use. {}", e.getMessage());
+                }
+            }
+        }
     }
 
     /** Puts the listeners that are open into the registration. */

@@ -11,6 +11,7 @@ import io.regent.broker.security.local.LocalAuthority;
 import io.regent.broker.security.local.LocalAuthority.Identity;
 import io.regent.broker.security.local.LocalAuthority.Validity;
 import io.regent.metadata.znode.ConfigZnode;
+import io.regent.metadata.znode.ControllerZnode;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -132,6 +133,33 @@ class DynamicListenersTest {
         int port = TestPorts.next();
         alter(broker, Map.of("listeners", PLAINTEXT + ",SSL://127.0.0.1:" + port));
         await().until(() -> registration(1).contains("SSL://localhost:" + port));
+        assertThat(served(broker)).isEqualTo(first.chain().getFirst());
+    }
+
+    @Test
+    void aStandbyControllerOnlyNodeRenewsAStoreWhoseFileChanges() throws Exception {
+        BrokerServer active = cluster.start(1, Map.of());
+        await().until(() -> active.liveBrokerIds().contains(1));
+        Map<String, String> keys = withTls(TestCertificates.broker());
+        keys.putAll(Map.of("regent.node.roles", "controller", RegentConfigs.CONTROLLER_PREFERRED_CONFIG, "false"));
+        BrokerServer standby = cluster.start(2, keys);
+
+        overwrite(keys.get(KEYSTORE), renewed);
+
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> served(standby).equals(renewed.chain().getFirst()));
+        assertThat(ControllerZnode.decode(zooKeeper.getData().forPath("/controller"))
+                        .brokerId())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aRenewalWithTheKeyOfAnotherCertificateIsRefused() throws Exception {
+        BrokerServer broker = cluster.start(1, withTls(TestCertificates.broker()));
+
+        refused(broker, locationOf(new Identity(first.key(), renewed.chain())), "does not belong to the certificate");
+
         assertThat(served(broker)).isEqualTo(first.chain().getFirst());
     }
 

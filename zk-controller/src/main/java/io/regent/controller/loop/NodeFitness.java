@@ -9,7 +9,6 @@ import io.regent.metadata.Endpoint;
 import io.regent.metadata.ProtocolLevel;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,13 +125,11 @@ final class NodeFitness {
 
     /** One periodic check of the active controller; returns the reason if it should resign. */
     Optional<String> reasonToResign() {
-        Set<Integer> refusing = link.refusingBrokers();
-        // Only new connections show whether this node is at fault, as when its certificate has expired since the last
-        // survey.
-        peers.registered().stream()
-                .filter(broker ->
-                        refusing.contains(broker.id()) || (!refusing.isEmpty() && broker.id() == settings.nodeId()))
-                .forEach(surveys::repeat);
+
+        // Only new connections to all brokers show whether this node is at fault, as when its certificate has expired.
+        if (!link.refusingBrokers().isEmpty()) {
+            peers.registered().forEach(surveys::repeat);
+        }
         boolean failed = hasErrors() && disqualification.isPresent();
         return resignation.isDue(failed) ? disqualification() : Optional.empty();
     }

@@ -351,6 +351,20 @@ class UnfitNodeTest extends LoopFixture {
     }
 
     @Test
+    void aControllerSurveysAllBrokersAgainWhenOneRefusesIt() {
+        join(Candidacy.ORDINARY);
+        winElection();
+
+        // Its certificate has expired. The open connections to brokers 1 and 2 still work.
+        List.of(1, 2, 3)
+                .forEach(id -> found.put(id, broker -> BrokerSurvey.failed(broker, BrokerSurvey.Cause.TLS, "expired")));
+        link.refusing = Set.of(3);
+        pass(RESIGNS_WITHIN_MS);
+
+        assertThat(store.resignations).hasSize(1);
+    }
+
+    @Test
     void aNodeThatIsAloneStaysTheControllerThoughItsOwnBrokerRefusesIt() {
         misconfigure(NODE, Mistake.NO_SUPER_USERS);
         joinAsOneOf(1);

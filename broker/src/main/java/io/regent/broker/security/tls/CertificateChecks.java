@@ -43,15 +43,18 @@ public final class CertificateChecks {
 
     public static List<Finding> of(ListenerStores listener, Instant now) {
         CertificateChecks checks = new CertificateChecks(listener, now);
-        List<Finding> failures = checks.findings(true, checks.loadFailures());
-        if (!failures.isEmpty()) {
-            return failures;
-        }
+
         try (TlsContext context = TlsContext.server(listener.values(), null, false)) {
             return checks.ofLoaded(context.engines());
         } catch (RuntimeException e) {
+            // The stores are loaded alone only to explain a failure: they may need the listener's provider or key
+            // manager.
+            List<String> failures = checks.loadFailures();
             return checks.findings(
-                    true, List.of("TLS cannot be set up with its ssl.* keys: " + Throwables.getRootCause(e)));
+                    true,
+                    failures.isEmpty()
+                            ? List.of("TLS cannot be set up with its ssl.* keys: " + Throwables.getRootCause(e))
+                            : failures);
         }
     }
 
@@ -86,6 +89,7 @@ public final class CertificateChecks {
                             + listener.inForce(Store.TRUSTSTORE.key("password"))));
         }
         unusable.addAll(invalid(engines));
+        KeyPairs.mismatch(engines, listener.values()).ifPresent(why -> unusable.add(about(Store.KEYSTORE, why)));
         wrongHost(chains).ifPresent(doubtful::add);
         Optional<String> refusal = listener.isInterBroker() ? handshakeFailure() : Optional.empty();
         if (refusal.isPresent() && unusable.isEmpty()) {

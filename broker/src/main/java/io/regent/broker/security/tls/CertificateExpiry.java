@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,9 @@ public final class CertificateExpiry {
     /** ZooKeeper's client reads its key store for each connection, and does not tell when the file has changed. */
     private static final long ZOOKEEPER_READ_INTERVAL_MS = Duration.ofHours(1).toMillis();
 
+    /** How soon after its expiry a certificate is logged. */
+    private static final long EXPIRY_CHECK_INTERVAL_MS = 10_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
     /** In place of a listener's name, which is always in upper case. */
     private static final String ZOOKEEPER_CLIENT = "zookeeper";
@@ -35,6 +39,9 @@ public final class CertificateExpiry {
     private final List<MetricName> shown = new ArrayList<>();
     private Map<ListenerStores, TlsContext> inUse = Map.of();
     private List<X509Certificate> ofZooKeeperClient = List.of();
+
+    /** When the next of the certificates in use expires. */
+    private Instant nextExpiry = Instant.MAX;
 
     public CertificateExpiry(Metrics metrics, InstantSource clock) {
         this.metrics = metrics;
@@ -54,6 +61,15 @@ public final class CertificateExpiry {
                 "zookeeper-certificates", read, ZOOKEEPER_READ_INTERVAL_MS, ZOOKEEPER_READ_INTERVAL_MS);
         var unusedWarnings =
                 scheduler.schedule("certificate-expiry", this::warn, WARNING_INTERVAL_MS, WARNING_INTERVAL_MS);
+        var unusedChecks = scheduler.schedule(
+                "certificate-expired", this::warnIfJustExpired, EXPIRY_CHECK_INTERVAL_MS, EXPIRY_CHECK_INTERVAL_MS);
+    }
+
+    synchronized void warnIfJustExpired() {
+        if (clock.instant().isAfter(nextExpiry)) {
+            show();
+            warn();
+        }
     }
 
     /** Replaces the metrics by those of the certificates that these listeners use now. */
@@ -82,6 +98,11 @@ public final class CertificateExpiry {
         });
         shown.stream().filter(name -> !ends.containsKey(name)).forEach(metrics::removeMetric);
         shown.clear();
+        Instant now = clock.instant();
+        nextExpiry = ends.values().stream()
+                .filter(end -> !now.isAfter(end))
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
         ends.forEach((name, end) -> {
             var unused = metrics.addMetricIfAbsent(
                     name, null, (Measurable) (config, nowMs) -> (end.toEpochMilli() - clock.millis()) / MS_PER_DAY);

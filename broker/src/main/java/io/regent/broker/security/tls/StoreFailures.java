@@ -17,6 +17,9 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /** Finds out why a store cannot be loaded, by letting Kafka's classes load it alone. Reads files; any thread. */
 record StoreFailures(ListenerStores listener, Store store) {
+
+    /** Kafka's reader of PEM knows only three algorithms. */
+    private static final String OTHER_KEYS = "; an Ed25519 or Ed448 key needs a PKCS12 store";
     /** The key, the file and what is wrong; empty if the store loads. */
     Optional<String> find() {
         return listener.file(store)
@@ -84,8 +87,9 @@ record StoreFailures(ListenerStores listener, Store store) {
             if (store == Store.KEYSTORE && (hasKeyPassword || ofKey) && !isOfCertificate(failure)) {
                 return hasKeyPassword
                         ? "the private key cannot be decrypted: " + keyPassword
-                                + " is wrong, or the key is not encrypted PKCS #8 (" + root + ")"
-                        : "the private key is not PKCS #8, or it is encrypted and " + keyPassword + " is not set";
+                                + " is wrong, or the key is not encrypted PKCS #8 (" + root + ")" + OTHER_KEYS
+                        : "the private key is not an RSA, EC or DSA key in PKCS #8, or it is encrypted and "
+                                + keyPassword + " is not set" + OTHER_KEYS;
             }
             return "it is not valid PEM: " + root;
         }

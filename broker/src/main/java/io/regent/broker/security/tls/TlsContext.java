@@ -1,10 +1,14 @@
 package io.regent.broker.security.tls;
 
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslFactory;
@@ -30,6 +34,8 @@ public final class TlsContext implements AutoCloseable {
         Optional<Engines> replacing(SslEngineFactory configured, Map<String, ?> values);
     }
 
+    private static final int UNKNOWN_PORT = -1;
+
     private final Supplier<SslFactory> factories;
     private final Substitute substitute;
     /** Held during a renewal, which is the only writer of the three fields below. */
@@ -49,7 +55,22 @@ public final class TlsContext implements AutoCloseable {
     }
 
     private Engines enginesOf(SslFactory configured, Map<String, ?> with) {
-        return substitute.replacing(configured.sslEngineFactory(), with).orElse(configured::createSslEngine);
+        return substitute
+                .replacing(configured.sslEngineFactory(), with)
+                .orElseGet(() -> resumingUntilExpiry(configured));
+    }
+
+    /**
+     * A resumed session shows no certificate. It would hide the expiry of this node's certificate from all brokers but those that have
+     * restarted, and the controller would blame those. Java resumes no session with a peer whose port is unknown.
+     */
+    private static Engines resumingUntilExpiry(SslFactory configured) {
+        Instant expiry = Store.KEYSTORE.chains(configured.sslEngineFactory()).stream()
+                .flatMap(List::stream)
+                .map(certificate -> certificate.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
+        return (host, port) -> configured.createSslEngine(host, Instant.now().isAfter(expiry) ? UNKNOWN_PORT : port);
     }
 
     /**
@@ -82,7 +103,10 @@ public final class TlsContext implements AutoCloseable {
      */
     public void validateRenewal(Map<String, ?> altered) {
         synchronized (renewal) {
-            factory.validateReconfiguration(withStoresOf(altered));
+            Map<String, Object> next = withStoresOf(altered);
+            if (factory.sslEngineFactory().shouldBeRebuilt(next)) {
+                checkedFactory(next).close();
+            }
         }
     }
 
@@ -98,12 +122,21 @@ public final class TlsContext implements AutoCloseable {
             if (!factory.sslEngineFactory().shouldBeRebuilt(next)) {
                 return false;
             }
-            factory.validateReconfiguration(next);
-            SslFactory renewed = factories.get();
-            renewed.configure(next);
+            SslFactory renewed = checkedFactory(next);
             replace(renewed, enginesOf(renewed, next), next);
             return true;
         }
+    }
+
+    private SslFactory checkedFactory(Map<String, Object> next) {
+        factory.validateReconfiguration(next);
+        SslFactory renewed = factories.get();
+        renewed.configure(next);
+        KeyPairs.mismatch(renewed.sslEngineFactory(), next).ifPresent(why -> {
+            renewed.close();
+            throw new ConfigException(why);
+        });
+        return renewed;
     }
 
     private Map<String, Object> withStoresOf(Map<String, ?> altered) {

@@ -11,8 +11,12 @@ import io.regent.broker.security.local.LocalAuthority.Identity;
 import io.regent.broker.security.local.LocalAuthority.Validity;
 import io.regent.broker.security.tls.CertificateChecks.Finding;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -168,6 +172,43 @@ class CertificateChecksTest {
 
         now = now.plus(Duration.ofDays(11));
         assertFinding(false, keyStore(), "expires soon");
+    }
+
+    @Test
+    void theKeyOfAnotherCertificateIsNamed() throws IOException {
+        Identity mixed =
+                new Identity(TestCertificates.identity(TestCertificates.CLIENT).key(), identity.chain());
+        keys = TestCertificates.stores(mixed);
+        assertFinding(true, keyStore(), "does not belong to the certificate of CN=broker");
+
+        interBroker = "PLAINTEXT";
+        usePemFiles(mixed.keyPem() + mixed.chainPem());
+        assertFinding(false, keyStore(), "does not belong to the certificate of CN=broker");
+    }
+
+    @Test
+    void anEd25519KeyInPemIsNotCalledMalformed() throws Exception {
+        Identity edwards = new Identity(
+                KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPrivate(), identity.chain());
+        usePemFiles(edwards.keyPem() + edwards.chainPem());
+
+        assertFinding(true, "not an RSA, EC or DSA key", "needs a PKCS12 store");
+    }
+
+    /** Unlike the default, this key manager decrypts only the key that it uses. */
+    @Test
+    void aStoreThatLoadsOnlyWithTheListenersKeyManagerIsAccepted() throws Exception {
+        Path file = Path.of(keys.get(KEYSTORE));
+        KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
+        store.setKeyEntry(
+                "unused", identity.key(), WRONG.toCharArray(), identity.chain().toArray(Certificate[]::new));
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, PASSWORD.toCharArray());
+        }
+        keys.put("ssl.keymanager.algorithm", "PKIX");
+        interBroker = "PLAINTEXT";
+
+        assertThat(findings()).isEmpty();
     }
 
     private void useStoresOfType(String type) throws IOException {

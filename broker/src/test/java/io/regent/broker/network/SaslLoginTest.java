@@ -297,19 +297,44 @@ class SaslLoginTest {
     }
 
     @Test
-    void aMechanismWithoutAJaasEntryOrAnImplementationStopsTheStart() {
+    void aMechanismWithoutAJaasEntryStopsTheStart() {
         String enabled = "sasl.enabled.mechanisms";
         assertThatThrownBy(() -> new SecuredServer(SASL_PLAINTEXT, Map.of(enabled, "PLAIN,OAUTHBEARER")).close())
                 .hasMessageContainingAll(jaasKey("OAUTHBEARER"), "is not set");
-        assertThatThrownBy(() -> new SecuredServer(
-                                SASL_PLAINTEXT,
-                                Map.of(
-                                        enabled,
-                                        "PLAIN,SCRAM-SHA-1",
-                                        jaasKey("SCRAM-SHA-1"),
-                                        ScramLoginModule.class.getName() + " required;"))
-                        .close())
-                .hasMessageContainingAll(enabled, "SCRAM-SHA-1, which is unknown");
+    }
+
+    @Test
+    void aMechanismWithoutAnImplementationIsAWarningAndTheOthersWork() throws Exception {
+        Map<String, String> keys = Map.of(
+                "sasl.enabled.mechanisms",
+                "PLAIN,SCRAM-SHA-1",
+                jaasKey("SCRAM-SHA-1"),
+                ScramLoginModule.class.getName() + " required;");
+        try (LogLines log = new LogLines();
+                SecuredServer server = new SecuredServer(SASL_PLAINTEXT, keys)) {
+            assertThat(log.containing("SCRAM-SHA-1, which is unknown")).hasSize(1);
+            assertThat(server.requestOf(login("PLAIN", "alice", PASSWORD)).context().principal)
+                    .hasToString("User:alice");
+        }
+    }
+
+    @Test
+    void aListenerWithoutAMechanismIsAWarningAndAdmitsNobody() throws Exception {
+        Map<String, String> keys = Map.of(
+                "listeners",
+                "SECURED://127.0.0.1:0,OWN://127.0.0.1:0",
+                "listener.security.protocol.map",
+                "SECURED:SASL_PLAINTEXT,OWN:PLAINTEXT",
+                "inter.broker.listener.name",
+                "OWN",
+                PREFIX + "sasl.enabled.mechanisms",
+                "");
+        try (LogLines log = new LogLines();
+                SecuredServer server = new SecuredServer(SASL_PLAINTEXT, keys)) {
+            assertThat(log.containing("has no mechanism")).hasSize(1);
+            assertThatThrownBy(() -> server.requestOf(login("PLAIN", "alice", PASSWORD)));
+            assertThat(server.requests).isEmpty();
+        }
     }
 
     @Test

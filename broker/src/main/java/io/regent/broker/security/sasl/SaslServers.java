@@ -31,6 +31,10 @@ import org.apache.kafka.common.security.authenticator.SaslServerAuthenticator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
+import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
+import org.apache.kafka.common.security.plain.internals.PlainSaslServerProvider;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramSaslServerProvider;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.security.CredentialProvider;
 import org.slf4j.Logger;
@@ -80,12 +84,15 @@ public final class SaslServers implements AutoCloseable {
         builder.logIn(handlerValues);
         // Only now, since login modules register their mechanisms when they are loaded.
         for (String mechanism : mechanisms) {
+            provideBuiltIn(mechanism);
             if (!isProvided(mechanism)) {
-                close();
-                throw new ConfigException(
-                        BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG + ": listener " + listener.value()
-                                + " enables " + mechanism + ", which is unknown or not provided by the login module of "
-                                + JaasEntries.key(listener, mechanism));
+                LOG.warn(
+                        "Listener {} enables {}, which is unknown or not provided by the listener's login modules, so logins with it may fail."
+                                + " Remove it from {}, or add its module to the JAAS file or to {}.",
+                        listener.value(),
+                        mechanism,
+                        BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG,
+                        JaasEntries.key(listener, mechanism));
             }
         }
         if (mechanisms.contains(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)) {
@@ -98,8 +105,24 @@ public final class SaslServers implements AutoCloseable {
                 && !names.isEmpty()) {
             return names.stream().map(String::valueOf).toList();
         }
-        throw new ConfigException(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG + ": listener "
-                + listener.value() + " uses " + protocol + " and has no mechanism");
+        LOG.warn(
+                "Listener {} uses {} and has no mechanism, so nobody can log in to it. Set {}.",
+                listener.value(),
+                protocol,
+                BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG);
+        return List.of();
+    }
+
+    /**
+     * Mechanisms are registered for the whole JVM, so in Kafka one listener's login module serves all others. Registering those that check
+     * a password here makes them independent of the order of listeners. OAUTHBEARER is left out, since it accepts anybody by default.
+     */
+    private static void provideBuiltIn(String mechanism) {
+        if (ScramMechanism.isScram(mechanism)) {
+            ScramSaslServerProvider.initialize();
+        } else if (mechanism.equals(PlainSaslServer.PLAIN_MECHANISM)) {
+            PlainSaslServerProvider.initialize();
+        }
     }
 
     private static boolean isProvided(String mechanism) {

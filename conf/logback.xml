@@ -60,6 +60,7 @@
   <logger name="org.apache.zookeeper.ClientCnxnSocketNetty" level="ERROR"/>
   <!-- A warning for each connection of a client that has no certificate. -->
   <logger name="org.apache.zookeeper.common.ClientX509Util" level="ERROR"/>
+  <logger name="org.apache.zookeeper.common.X509Util" level="ERROR"/>
   <logger name="org.apache.curator" level="${regent.log.level.libraries:-WARN}"/>
   <!-- Stack traces of connection failures, which the caller reports in one line. -->
   <logger name="org.apache.curator.framework.imps" level="OFF"/>

@@ -1,5 +1,6 @@
 package io.regent.broker.config;
 
+import com.google.common.base.Splitter;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.ListenerConfig;
 import io.regent.broker.RegentConfigs;
@@ -48,6 +49,7 @@ public final class ConfigWarnings {
         ConfigWarnings found = new ConfigWarnings(config);
         config.given().forEach(found::checkKey);
         found.checkAddresses();
+        found.checkSuperUsers();
         found.checkAsKafka();
         return found.warnings;
     }
@@ -110,6 +112,16 @@ public final class ConfigWarnings {
                 .filter(layer -> protocols.stream().noneMatch(protocol -> protocol.contains(layer)))
                 .findFirst()
                 .map(layer -> (own.isEmpty() ? "no listener in the file uses " : "the listener does not use ") + layer);
+    }
+
+    /** A comma alone is no mistake, since distinguished names contain commas. */
+    private void checkSuperUsers() {
+        for (String entry : Splitter.on(';').trimResults().split(config.given().getOrDefault("super.users", ""))) {
+            if (entry.matches(".*[,\\s]User:.*")) {
+                warnings.add(
+                        "super.users: '" + entry + "' is read as one principal; separate principals with semicolons");
+            }
+        }
     }
 
     private void checkAddresses() {

@@ -11,13 +11,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.network.ChannelBuilder;
@@ -65,7 +65,7 @@ public final class ClientSettings {
             ClientSettings settings = of(read.values());
             settings.checkJaasEntry(file);
             settings.newChannelBuilder().close();
-            var unused = ZkSecurity.of(settings.keys);
+            var unused = ZkSecurity.of(settings.resolved());
             return settings;
         } catch (KafkaException | IllegalArgumentException e) {
             throw new CommandFailure("invalid settings in " + file + ": " + reason(e), e);
@@ -94,8 +94,8 @@ public final class ClientSettings {
                 .map(each -> each instanceof NoSuchFileException
                         ? "no such file"
                         : Objects.requireNonNullElse(each.getMessage(), each.toString()))
-                .distinct()
-                .collect(Collectors.joining(": "));
+                .reduce((outer, inner) -> outer.contains(inner) ? outer : outer + ": " + inner)
+                .orElse("");
     }
 
     /** The settings for Kafka's clients. */
@@ -108,7 +108,7 @@ public final class ClientSettings {
     /** @throws CommandFailure naming the key or the store that is wrong */
     public ZkSecurity zooKeeper() {
         try {
-            return ZkSecurity.of(keys);
+            return ZkSecurity.of(resolved());
         } catch (ConfigException e) {
             throw new CommandFailure(e.getMessage(), e);
         }
@@ -143,6 +143,11 @@ public final class ClientSettings {
      */
     public ChannelBuilder newChannelBuilder() {
         return ClientUtils.createChannelBuilder(parsed(), Time.SYSTEM, new LogContext());
+    }
+
+    /** With the variables of {@code config.providers} replaced, as Kafka's clients do for their own keys. */
+    private Map<String, Object> resolved() {
+        return new AbstractConfig(new ConfigDef(), keys, false).originals();
     }
 
     private AbstractConfig parsed() {

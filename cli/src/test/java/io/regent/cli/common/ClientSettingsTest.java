@@ -3,11 +3,13 @@ package io.regent.cli.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.controller.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,5 +86,25 @@ class ClientSettingsTest {
 
     private ClientSettings read(String text) throws IOException {
         return ClientSettings.read(Files.writeString(directory.resolve("client.properties"), text));
+    }
+
+    @Test
+    void aCauseThatItsErrorQuotesIsNotRepeated() {
+        assertThat(ClientSettings.reason(new IOException("refused: wrong password", new IOException("wrong password"))))
+                .isEqualTo("refused: wrong password");
+    }
+
+    @Test
+    void theLoginToZooKeeperMayComeFromAConfigProvider(@TempDir Path secrets) throws IOException {
+        Path file = Files.writeString(secrets.resolve("login"), "jaas=Module required username=a password=b;");
+        ClientSettings settings = ClientSettings.of(Map.of(
+                "config.providers",
+                "file",
+                "config.providers.file.class",
+                "org.apache.kafka.common.config.provider.FileConfigProvider",
+                ZkSecurity.JAAS_CONFIG,
+                "${file:" + file + ":jaas}"));
+
+        assertThat(settings.zooKeeper().hasLogin()).isTrue();
     }
 }

@@ -6,6 +6,7 @@ import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.transport.BrokerConnection;
 import io.regent.controller.transport.BrokerResponse;
 import io.regent.controller.transport.BrokerTransport;
+import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.transport.Obstacle;
 import io.regent.controller.transport.Obstacles;
@@ -61,6 +62,7 @@ final class BrokerChannel {
     private final TermContext shared;
     private final ChannelMetrics metrics;
     private final Obstacles obstacles;
+    private final Optional<String> principal;
     private final BiConsumer<PartitionSet, ClusterImage> whenLed;
     private final Consumer<PartitionSet> whenServed;
     private final ControlResponseHandler responses;
@@ -114,7 +116,7 @@ final class BrokerChannel {
             BrokerTransport.EventLoop eventLoop,
             TermContext shared,
             ChannelMetrics metrics,
-            Obstacles obstacles,
+            Connector connector,
             BiConsumer<PartitionSet, ClusterImage> whenLed,
             Consumer<PartitionSet> whenServed) {
         this.term = shared.term();
@@ -123,7 +125,8 @@ final class BrokerChannel {
         this.eventLoop = eventLoop;
         this.shared = shared;
         this.metrics = metrics;
-        this.obstacles = obstacles;
+        this.obstacles = connector.obstacles();
+        this.principal = connector.principal();
         this.whenLed = whenLed;
         this.whenServed = whenServed;
         this.responses = new ControlResponseHandler(term, broker, shared);
@@ -468,7 +471,8 @@ final class BrokerChannel {
         }
         if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
             String why = "it responds with " + error.name()
-                    + ", since this node's principal lacks ClusterAction on the cluster";
+                    + ", since this node's principal lacks ClusterAction on the cluster"
+                    + principal.map(name -> " (it is " + name + ")").orElse(" (that broker's log of denials names it)");
             obstacles.met(brokerId, new Obstacle(Obstacle.Cause.AUTHORIZATION, why));
             return Optional.of(why);
         }

@@ -179,7 +179,7 @@ public final class BrokerChannels implements BrokerLink {
                 transport.loopFor(broker.id()),
                 context,
                 new ChannelMetrics(metrics, broker.id()),
-                connector.obstacles(),
+                connector,
                 this::led,
                 this::served);
         channels.put(broker.id(), channel);

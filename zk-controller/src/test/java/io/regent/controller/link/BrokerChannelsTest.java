@@ -779,6 +779,7 @@ class BrokerChannelsTest {
         await().atMost(PATIENT_MS, TimeUnit.MILLISECONDS)
                 .until(() -> broker.all(LeaderAndIsrRequest.class).size() > 1);
         assertThat(connector.obstacles().current().get(1).cause()).isEqualTo(Obstacle.Cause.AUTHORIZATION);
+        assertThat(connector.obstacles().current().get(1).detail()).contains("User:kafka");
 
         broker.answers = FakeBroker::obedient;
         awaitEvent(LinkEvent.AllAcknowledged.class);

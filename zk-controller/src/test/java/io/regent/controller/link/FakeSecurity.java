@@ -73,4 +73,9 @@ final class FakeSecurity implements ConnectionSecurity {
         @Override
         public void close() {}
     }
+
+    @Override
+    public Optional<String> principal() {
+        return Optional.of("User:kafka");
+    }
 }

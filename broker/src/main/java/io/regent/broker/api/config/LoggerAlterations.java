@@ -15,6 +15,9 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 public record LoggerAlterations(BrokerLoggers loggers) {
     private static final Set<String> LEVELS = new TreeSet<>(LogLevelConfig.VALID_LOG_LEVELS);
 
+    /** Kafka lacks this level. Some loggers have it at the start, so it must be possible to set it again. */
+    private static final String OFF = "OFF";
+
     /**
      * Checks all operations, then applies them.
      *
@@ -40,7 +43,7 @@ public record LoggerAlterations(BrokerLoggers loggers) {
         if (type == OpType.DELETE && op.key().equals(BrokerLoggers.ROOT)) {
             throw new InvalidRequestException("Removing the log level of the root logger is not allowed");
         }
-        if (type == OpType.SET && !LEVELS.contains(op.value())) {
+        if (type == OpType.SET && !OFF.equals(op.value()) && !LEVELS.contains(op.value())) {
             throw new InvalidConfigurationException("Cannot set the log level of " + op.key() + " to " + op.value()
                     + " as it is not a supported log level. Valid log levels are " + String.join(", ", LEVELS));
         }

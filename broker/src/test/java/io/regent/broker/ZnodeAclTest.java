@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -153,6 +155,52 @@ class ZnodeAclTest {
         assertThat(acls).doesNotContainKey(foreign);
         assertThat(acls.values()).containsOnly(READABLE);
         assertThatThrownBy(() -> anonymous.create().forPath(foreign)).isInstanceOf(NoAuthException.class);
+    }
+
+    @Test
+    @Tag("thorough")
+    void kafkasOpenZnodesAreRepairedOnceAllRunningBrokersSetAcls() throws Exception {
+        BrokerServer first = start(1, LOGIN);
+        try (Admin admin = TestCluster.admin(first)) {
+            admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1)))
+                    .all()
+                    .get();
+        }
+        anonymous.create().forPath(CHROOT + "/config/users/alice", ConfigZnode.encode(Map.of()));
+        String foreign = anonymous.create().forPath(CHROOT + "/other-application");
+
+        start(2, SECURE);
+        assertThat(acls(owner, CHROOT + "/brokers/topics").values()).containsOnly(OPEN);
+
+        first.shutdown();
+        await().atMost(LIMIT).until(() -> owner.checkExists().forPath(CHROOT + "/brokers/ids/1") == null);
+        start(1, SECURE);
+
+        Map<String, String> acls = acls(owner, CHROOT);
+        assertThat(acls.remove(foreign)).isEqualTo(OPEN);
+        assertThat(acls).containsKey(CHROOT + "/brokers/topics/orders/partitions/1/state");
+        acls.forEach((path, acl) -> assertThat(acl).as(path).isEqualTo(kafkasAcl(path.replace(CHROOT, ""))));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aNodeFollowsAProtectedClusterUnlessItsFileSaysOtherwise() throws Exception {
+        start(1, SECURE);
+        start(
+                2,
+                with(
+                        LOGIN,
+                        Map.of(
+                                "authorizer.class.name",
+                                "kafka.security.authorizer.AclAuthorizer",
+                                "super.users",
+                                "User:ANONYMOUS")));
+        start(3, with(LOGIN, ZkSecurity.SET_ACL, "false"));
+
+        assertThat(acls(owner, CHROOT))
+                .containsEntry(CHROOT + "/brokers/ids/2", READABLE)
+                .containsEntry(CHROOT + "/kafka-acl", READABLE)
+                .containsEntry(CHROOT + "/brokers/ids/3", OPEN);
     }
 
     @Test

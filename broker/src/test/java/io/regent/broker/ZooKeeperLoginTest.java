@@ -263,25 +263,53 @@ class ZooKeeperLoginTest {
 
         assertRefused(keys, "name the host");
         assertCreates(with(keys, "zookeeper.ssl.endpoint.identification.algorithm", ""), OF_CERTIFICATE);
+        assertCreates(with(keys, "zookeeper.ssl.endpoint.identification.algorithm", "none"), OF_CERTIFICATE);
     }
 
     @Test
     void aFaultOfAStoreNamesTheKeyAndTheFile() throws Exception {
         Map<String, String> keys = tls(TestCertificates.client());
-        Identity expired = TestCertificates.identity(TestCertificates.CLIENT, "dns:localhost", new Validity(-10, 1));
         String text = Files.writeString(dir.resolve("text"), "not a store").toString();
 
         assertFault(with(keys, KEY_STORE, dir.resolve("none").toString()), KEY_STORE, "does not exist");
         assertFault(with(keys, KEY_STORE, text), KEY_STORE, "cannot be loaded as PKCS12");
         assertFault(with(keys, "zookeeper.ssl.keystore.type", "P13"), KEY_STORE, "type is unknown");
         assertFault(with(keys, "zookeeper.ssl.keystore.password", "wrong-secret"), KEY_STORE, "password is wrong");
-        assertFault(with(keys, KEY_STORE, keys.get("zookeeper.ssl.truststore.location")), KEY_STORE, "no private key");
-        assertFault(tls(TestCertificates.stores(expired)), KEY_STORE, "CN=client expired at");
+
         assertFault(
                 with(keys, "zookeeper.ssl.truststore.password", "wrong-secret"),
                 "zookeeper.ssl.truststore.location",
                 "password is wrong");
         assertFault(with(keys, "zookeeper.ssl.enabled.protocols", "TLSv9"), "zookeeper.ssl.enabled.protocols", "TLSv9");
+    }
+
+    @Test
+    void anUnusableKeyIsNoObstacleIfTheServerAsksForNoCertificate() throws Exception {
+        zooKeeper.start(with(serverTls(TestCertificates.broker()), "ssl.clientAuth", "none"));
+        Map<String, String> expired = withExpiredCertificate();
+        Map<String, String> noKey = with(expired, KEY_STORE, expired.get("zookeeper.ssl.truststore.location"));
+
+        for (Map<String, String> keys : List.of(expired, noKey)) {
+            try (ZooKeeperSession session = session(keys)) {
+                session.connect();
+                assertThat(create(session)).isNotEmpty();
+            }
+        }
+        assertThat(ZkSecurity.of(noKey).keyFault().orElseThrow())
+                .contains(KEY_STORE + "=" + noKey.get(KEY_STORE), "no private key");
+    }
+
+    @Test
+    void anExpiredCertificateIsNamedIfTheServerAsksForIt() throws Exception {
+        zooKeeper.start(serverTls(TestCertificates.broker()));
+        Map<String, String> keys = withExpiredCertificate();
+
+        assertRefused(keys, KEY_STORE + "=" + keys.get(KEY_STORE) + ": the certificate of CN=client expired at");
+    }
+
+    private static Map<String, String> withExpiredCertificate() {
+        return tls(TestCertificates.stores(
+                TestCertificates.identity(TestCertificates.CLIENT, "dns:localhost", new Validity(-10, 1))));
     }
 
     private static void assertFault(Map<String, String> keys, String key, String fault) {

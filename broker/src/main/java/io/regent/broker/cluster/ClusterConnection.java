@@ -5,13 +5,17 @@ import io.regent.broker.StartupException;
 import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.ZkSettings;
+import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.controller.zk.client.ZooKeeperSession;
+import io.regent.controller.zk.registry.ClusterAcls;
 import io.regent.controller.zk.registry.ClusterSearch;
 import io.regent.controller.zk.registry.ClusterSession;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.controller.zk.registry.OwnZnodes;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.config.ZkConfigs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's live connection to its cluster in ZooKeeper. Thread-safe.
@@ -22,6 +26,8 @@ import org.apache.kafka.server.config.ZkConfigs;
 public record ClusterConnection(
         ZooKeeperSession connection, ZkSession session, ClusterZnodes znodes, String clusterId) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterConnection.class);
+
     /**
      * Opens the session, and creates the cluster in ZooKeeper if this is its first broker. Blocks.
      *
@@ -29,7 +35,13 @@ public record ClusterConnection(
      *     controller-only node to join, or if the cluster is led by a KRaft controller
      */
     public static ClusterConnection open(BrokerConfig config) {
-        ZkSettings settings = settings(config);
+        ZkSettings configured = settings(config);
+        configured
+                .security()
+                .keyFault()
+                .ifPresent(fault ->
+                        LOG.warn("{}. A ZooKeeper server that asks for a certificate will refuse this node", fault));
+        ZkSettings settings = withClusterAcls(config, configured);
         if (!config.hasBrokerRole()) {
             // A controller-only node needs existing brokers. With a mistyped path it would wait for them forever.
             ClusterSearch.require(settings);
@@ -42,7 +54,7 @@ public record ClusterConnection(
             StartupCalls.await(found.kraftController()).ifPresent(controller -> {
                 throw new StartupException(ledByKRaft(controller));
             });
-            if (settings.security().setsAcls()) {
+            if (configured.security().setsAcls()) {
                 OwnZnodes.secure(settings);
             }
             StartupCalls.await(found.createRoots());
@@ -52,6 +64,17 @@ public record ClusterConnection(
             return new ClusterConnection(connection, session, new ClusterZnodes(session), clusterId);
         } catch (RuntimeException e) {
             connection.close();
+            throw StartupException.of(e);
+        }
+    }
+
+    /** A node whose file lacks {@code zookeeper.set.acl} must not create open znodes in a protected cluster. */
+    static ZkSettings withClusterAcls(BrokerConfig config, ZkSettings configured) {
+        try {
+            return config.given().containsKey(ZkSecurity.SET_ACL)
+                    ? configured
+                    : ClusterAcls.forKafkasZnodes(configured);
+        } catch (ZkUnreachableException e) {
             throw StartupException.of(e);
         }
     }

@@ -31,7 +31,7 @@ public final class SharedStores {
     public static SharedStore<ResourcePattern, Set<AccessControlEntry>> ofAcls(BrokerConfig config) {
         Map<String, String> own = AuthorizerKeys.withOwnZooKeeper(config.given());
         try {
-            return open("ACLs", new AclLayout(), ClusterConnection.settings(BrokerConfig.fromMap(own)));
+            return open("ACLs", new AclLayout(), BrokerConfig.fromMap(own));
         } catch (ConfigException e) {
             throw new StartupException("the keys authorizer.zookeeper.* are invalid: " + e.getMessage());
         }
@@ -39,10 +39,11 @@ public final class SharedStores {
 
     /** @throws StartupException if ZooKeeper cannot be reached */
     public static SharedStore<String, Token> ofTokens(BrokerConfig config) {
-        return open("tokens", new TokenLayout(), ClusterConnection.settings(config));
+        return open("tokens", new TokenLayout(), config);
     }
 
-    private static <K, V> SharedStore<K, V> open(String contents, ZnodeLayout<K, V> layout, ZkSettings settings) {
+    private static <K, V> SharedStore<K, V> open(String contents, ZnodeLayout<K, V> layout, BrokerConfig config) {
+        ZkSettings settings = ClusterConnection.withClusterAcls(config, ClusterConnection.settings(config));
         try {
             CuratorFramework curator = Curators.connectMoving(
                     settings.connect(),

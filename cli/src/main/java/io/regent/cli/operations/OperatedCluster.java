@@ -10,9 +10,12 @@ import io.regent.controller.zk.client.ReadOnlySession;
 import io.regent.controller.zk.client.RetriedCall;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.controller.zk.client.ZooKeeperSession;
+import io.regent.controller.zk.registry.ClusterAcls;
+import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.controller.zk.registry.SilenceReporter;
 import io.regent.controller.zk.store.ClusterReader;
@@ -32,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.zookeeper.KeeperException.Code;
 
@@ -68,28 +72,54 @@ public final class OperatedCluster implements AutoCloseable {
 
     /** @param connect as {@code zookeeper.connect} */
     public static OperatedCluster open(String connect, ClientSettings settings) {
-        ZkSecurity security = settings.zooKeeper();
-        int timeoutMs = security.hasTls() ? TLS_CONNECTION_TIMEOUT_MS : CONNECTION_TIMEOUT_MS;
-        ZooKeeperSession session = new ZooKeeperSession(
-                new ZkSettings(connect, SESSION_TIMEOUT_MS, timeoutMs, ZkSettings.DEFAULT_MAX_IN_FLIGHT, security),
-                "command");
-        OperatedCluster cluster = new OperatedCluster(session, settings);
+        OperatedCluster cluster = connect(connect, settings, ClusterAcls::forOwnZnodes, false);
         try {
-            session.connect(false);
-            cluster.requireCluster();
+            if (!cluster.exists()) {
+                throw new CommandFailure("there is no cluster in ZooKeeper at " + connect
+                        + "; give the brokers' zookeeper.connect, with its chroot path");
+            }
             return cluster;
         } catch (RuntimeException e) {
             cluster.close();
-            throw cluster.explained(e);
+            throw e;
         }
     }
 
-    private void requireCluster() {
-        if (await(RetriedCall.call(session, handle -> handle.read(ClusterIdZnode.PATH)))
-                .isEmpty()) {
-            throw new CommandFailure("there is no cluster in ZooKeeper at "
-                    + session.settings().connect() + "; give the brokers' zookeeper.connect, with its chroot path");
+    /**
+     * Connects for reading and writing credentials, also before the first broker has started. In that case a login is enough to protect
+     * new znodes, as with Kafka's tool.
+     */
+    public static OperatedCluster openForUsers(String connect, ClientSettings settings, boolean createsChroot) {
+        return connect(
+                connect,
+                settings,
+                given -> ClusterAcls.forKafkasZnodes(given.security().hasLogin() ? given.settingAcls(true) : given),
+                createsChroot);
+    }
+
+    private static OperatedCluster connect(
+            String connect, ClientSettings settings, UnaryOperator<ZkSettings> withAcls, boolean createsChroot) {
+        ZkSecurity security = settings.zooKeeper();
+        int timeoutMs = security.hasTls() ? TLS_CONNECTION_TIMEOUT_MS : CONNECTION_TIMEOUT_MS;
+        ZkSettings given =
+                new ZkSettings(connect, SESSION_TIMEOUT_MS, timeoutMs, ZkSettings.DEFAULT_MAX_IN_FLIGHT, security);
+        try {
+            ZooKeeperSession session = new ZooKeeperSession(withAcls.apply(given), "command");
+            session.connect(createsChroot);
+            return new OperatedCluster(session, settings);
+        } catch (ZkUnreachableException e) {
+            throw explained(connect, e);
         }
+    }
+
+    /** Whether a broker has ever started with this ZooKeeper and chroot. */
+    public boolean exists() {
+        return await(new ClusterZnodes(session).exists(ClusterIdZnode.PATH));
+    }
+
+    /** For other znodes than plans and marks; see {@link #await}. */
+    public ZkSession session() {
+        return session;
     }
 
     /** For reading and writing plans and marks; see {@link #await}. */
@@ -221,9 +251,13 @@ public final class OperatedCluster implements AutoCloseable {
 
     /** The messages of the session name the keys of a node, which a command does not have. */
     private RuntimeException explained(RuntimeException thrown) {
+        return explained(session.settings().connect(), thrown);
+    }
+
+    private static RuntimeException explained(String connect, RuntimeException thrown) {
         Throwable cause = Errors.maybeUnwrapException(
                 thrown instanceof StartupException && thrown.getCause() != null ? thrown.getCause() : thrown);
-        String connect = session.settings().connect();
+
         return switch (cause) {
             case ZkFailure failure
             when failure.is(Code.NOAUTH) ->

@@ -116,7 +116,8 @@ final class Refusals {
             return Optional.empty();
         } catch (IOException e) {
             if (isDecision(e)) {
-                return Optional.of("the TLS handshake with " + name + " failed: " + e.getMessage() + ". " + remedy(e));
+                return Optional.of("the TLS handshake with " + name + " failed: " + e.getMessage() + ". " + remedy(e)
+                        + security.keyFault().map(fault -> ". " + fault).orElse(""));
             }
         }
         // A server that expects the other protocol closes the connection, or waits for more bytes.

@@ -1,6 +1,7 @@
 package io.regent.controller.zk.client;
 
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class ZkSecurity {
             }
         });
         ZkSecurity security = new ZkSecurity(ZkTls.properties(keys), login(keys), isTrue(keys, SET_ACL, false));
-        if (security.setAcl && !security.hasLogin() && !security.tls.containsKey(ZkTls.KEY_STORE_PROPERTY)) {
+        if (security.setAcl && !security.hasIdentity()) {
             throw new ConfigException(SET_ACL + "=true: ACLs need a login to ZooKeeper. Set " + JAAS_CONFIG
                     + ", or add a section Client to the JAAS file (-Djava.security.auth.login.config), or set "
                     + ZkTls.ENABLE + "=true and " + ZkTls.KEY_STORE + ".location");
@@ -96,6 +97,16 @@ public final class ZkSecurity {
         return setAcl;
     }
 
+    /** The same TLS and login, with another value of {@code zookeeper.set.acl}. */
+    public ZkSecurity settingAcls(boolean sets) {
+        return new ZkSecurity(tls, login, sets);
+    }
+
+    /** Whether the client has a login or a certificate that an ACL can name. */
+    public boolean hasIdentity() {
+        return hasLogin() || tls.containsKey(ZkTls.KEY_STORE_PROPERTY);
+    }
+
     public boolean hasTls() {
         return !tls.isEmpty();
     }
@@ -104,6 +115,15 @@ public final class ZkSecurity {
     public List<X509Certificate> certificates() {
         ZkStoreFile keys = ZkTls.store(ZkTls.KEY_STORE, tls);
         return keys.isSet() ? keys.keyCertificates() : List.of();
+    }
+
+    /** Why a server that asks for a certificate would refuse this client's key store now. Reads the file. */
+    public Optional<String> keyFault() {
+        try {
+            return ZkTls.store(ZkTls.KEY_STORE, tls).keyFault(Instant.now()).map(ConfigException::getMessage);
+        } catch (ConfigException e) {
+            return Optional.of(e.getMessage());
+        }
     }
 
     /** Whether the client logs in with SASL. */

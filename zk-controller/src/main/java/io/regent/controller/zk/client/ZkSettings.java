@@ -65,4 +65,15 @@ public record ZkSettings(
         String path = slash < 0 ? "" : connect.substring(slash);
         return path.equals("/") ? "" : path;
     }
+
+    /** The same settings, with another value of {@code zookeeper.set.acl}. */
+    public ZkSettings settingAcls(boolean sets) {
+        return new ZkSettings(
+                connect,
+                sessionTimeoutMs,
+                connectionTimeoutMs,
+                maxInFlight,
+                maxWatchedWrites,
+                security.settingAcls(sets));
+    }
 }

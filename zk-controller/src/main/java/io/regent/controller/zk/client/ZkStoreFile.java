@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
@@ -58,8 +59,19 @@ public final class ZkStoreFile {
 
     /** @throws ConfigException if the store is set, and has no usable key with a certificate that is valid now */
     public void checkKeys(Instant now) {
+        keyFault(now).ifPresent(fault -> {
+            throw fault;
+        });
+    }
+
+    /**
+     * Why the store, if it is set, has no key with a certificate that is valid now.
+     *
+     * @throws ConfigException if it cannot be loaded
+     */
+    Optional<ConfigException> keyFault(Instant now) {
         if (!isSet()) {
-            return;
+            return Optional.empty();
         }
         try {
             requireFile();
@@ -71,13 +83,13 @@ public final class ZkStoreFile {
                     Instant from = certificate.getNotBefore().toInstant();
                     Instant until = certificate.getNotAfter().toInstant();
                     if (!now.isBefore(from) && !now.isAfter(until)) {
-                        return;
+                        return Optional.empty();
                     }
                     fault = fault("the certificate of " + certificate.getSubjectX500Principal()
                             + (now.isAfter(until) ? " expired at " + until : " is not valid before " + from));
                 }
             }
-            throw fault;
+            return Optional.of(fault);
         } catch (IOException | GeneralSecurityException e) {
             throw unreadable(e);
         }

@@ -12,6 +12,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Translates Kafka's {@code zookeeper.ssl.*} keys into the properties of ZooKeeper's client. Any thread. */
 final class ZkTls {
@@ -25,6 +27,8 @@ final class ZkTls {
     static final String PROTOCOL_PROPERTY = "zookeeper.ssl.protocol";
     static final String PROTOCOLS_PROPERTY = "zookeeper.ssl.enabledProtocols";
     static final String CIPHERS_PROPERTY = "zookeeper.ssl.ciphersuites";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZkTls.class);
 
     private static final String TRUST_STORE = "zookeeper.ssl.truststore";
     private static final String PROTOCOLS = "zookeeper.ssl.enabled.protocols";
@@ -75,7 +79,8 @@ final class ZkTls {
             throw new ConfigException(
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET + "=" + socket + ": TLS needs " + NETTY_SOCKET);
         }
-        store(KEY_STORE, properties).checkKeys(Instant.now());
+        // The store has to load. Its key matters only if a server asks for a certificate.
+        var unused = store(KEY_STORE, properties).keyFault(Instant.now());
         store(TRUST_STORE, properties).checkCertificates();
         return properties;
     }
@@ -105,8 +110,11 @@ final class ZkTls {
             return Boolean.parseBoolean(System.getProperty(VERIFY_HOST_PROPERTY, "true"));
         }
         if (!algorithm.isEmpty() && !algorithm.equalsIgnoreCase("HTTPS")) {
-            throw new ConfigException(IDENTIFICATION + "=" + algorithm + ": it must be HTTPS, or empty");
+            LOG.warn(
+                    "{}={} is not HTTPS, so the host names of ZooKeeper's servers are not verified",
+                    IDENTIFICATION,
+                    algorithm);
         }
-        return !algorithm.isEmpty();
+        return algorithm.equalsIgnoreCase("HTTPS");
     }
 }

@@ -21,7 +21,7 @@ final class Logging {
     private static final Set<String> SERVERS = Set.of("zookeeper", "broker", "warm-up");
 
     /** These are run often and briefly, and do not start Logback only to have it print nothing. */
-    private static final Set<String> CLIENTS = Set.of("topic", "produce", "consume", "group", "health");
+    private static final Set<String> CLIENTS = Set.of("topic", "produce", "consume", "group", "user", "health");
 
     private Logging() {}
 

@@ -6,6 +6,7 @@ import io.regent.cli.client.GroupCommand;
 import io.regent.cli.client.HealthCommand;
 import io.regent.cli.client.ProduceCommand;
 import io.regent.cli.client.TopicCommand;
+import io.regent.cli.client.UserCommand;
 import io.regent.cli.cluster.ClusterCommand;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
@@ -41,6 +42,8 @@ final class RegentCommand implements Callable<Integer> {
             ConsumeCommand::new,
             "group",
             GroupCommand::new,
+            "user",
+            UserCommand::new,
             "health",
             HealthCommand::new,
             "container",
@@ -68,6 +71,7 @@ final class RegentCommand implements Callable<Integer> {
                 new ProduceCommand(),
                 new ConsumeCommand(),
                 new GroupCommand(),
+                new UserCommand(),
                 new HealthCommand(),
                 new ReplicasCommand(),
                 new MaintenanceCommand()));

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code bin/regent} starts in a package, on a Java that only prints its arguments. */
 class LauncherScriptTest {
@@ -135,6 +136,13 @@ class LauncherScriptTest {
         assertThat(run(java("25", release("25", "Any")), ofNode, "check"))
                 .contains("-Da=1", home + "/lib/cli-1.0.jar:/plugins/*", "-Xmx2g")
                 .noneMatch(line -> line.contains("jmxremote"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic", "produce", "consume", "group", "user", "health"})
+    void aClientCommandGetsKafkaOpts(String command) throws Exception {
+        assertThat(run(java("25", release("25", "Any")), Map.of("KAFKA_OPTS", "-Da=1"), command))
+                .contains("-Da=1");
     }
 
     @Test

@@ -1,20 +1,17 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.security.local.LocalSecurity;
+import io.regent.broker.security.sasl.ScramCredentials;
 import io.regent.controller.zk.client.Curators;
 import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.znode.AclZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import java.io.IOException;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
-import org.apache.kafka.common.security.scram.internals.ScramFormatter;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.zookeeper.KeeperException;
 
 /**
@@ -76,14 +73,8 @@ public final class LocalUsers implements AutoCloseable {
     }
 
     private static byte[] credential(String password) {
-        ScramMechanism mechanism = LocalSecurity.MECHANISM;
-        try {
-            String text = ScramCredentialUtils.credentialToString(
-                    new ScramFormatter(mechanism).generateCredential(password, mechanism.minIterations()));
-            return ConfigZnode.encode(Map.of(mechanism.mechanismName(), text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java does not support " + mechanism.mechanismName(), e);
-        }
+        return ConfigZnode.encode(ScramCredentials.of(
+                List.of(LocalSecurity.MECHANISM.mechanismName()), password, ScramCredentials.MIN_ITERATIONS));
     }
 
     /** Creates the parents one by one, as the ACL of each depends on its path inside the chroot. */

@@ -54,6 +54,14 @@ final class ClientOptions {
         spec.commandLine().getErr().println(spec.qualifiedName() + ": " + Terminal.printable(line));
     }
 
+    /** @throws CommandFailure if these options name a cluster beside {@code --zookeeper} */
+    ClientSettings settingsForZooKeeper() {
+        if (bootstrap != null || directory != null) {
+            throw new CommandFailure("give only one of --zookeeper, --bootstrap-server and --dir");
+        }
+        return commandConfig.read().orElse(ClientSettings.NONE);
+    }
+
     /** @throws CommandFailure if the options name no cluster, or two */
     Destination destination() {
         if (bootstrap != null && directory != null) {

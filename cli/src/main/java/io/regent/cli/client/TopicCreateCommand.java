@@ -64,7 +64,7 @@ final class TopicCreateCommand implements Callable<Integer> {
         List<NewTopic> topics = names.stream().distinct().map(this::newTopic).toList();
         try (ClusterClient cluster = options.connect(timeout.get())) {
             CreateTopicsResult result = cluster.admin().createTopics(topics);
-            TopicOutcomes outcomes = new TopicOutcomes();
+            Outcomes outcomes = new Outcomes("topics");
             for (NewTopic topic : topics) {
                 String name = topic.name();
                 try {
@@ -126,7 +126,7 @@ final class TopicCreateCommand implements Callable<Integer> {
         return topic;
     }
 
-    private static void addCreated(TopicMetadata topic, TopicOutcomes outcomes) {
+    private static void addCreated(TopicMetadata topic, Outcomes outcomes) {
         int count = topic.partitionMetadata().size();
         int factor = TopicListCommand.replicationFactor(topic);
         outcomes.add(

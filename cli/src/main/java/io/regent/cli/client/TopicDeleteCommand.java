@@ -39,7 +39,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
                     wanted.stream().filter(name -> exists(cluster, name)).toList();
             Map<String, KafkaFuture<Void>> results =
                     cluster.admin().deleteTopics(existing).topicNameValues();
-            TopicOutcomes outcomes = new TopicOutcomes();
+            Outcomes outcomes = new Outcomes("topics");
             for (String name : wanted) {
                 if (results.containsKey(name)) {
                     awaitDeleted(cluster, name, results.get(name), outcomes);
@@ -67,7 +67,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
         return topic.isPresent();
     }
 
-    private void awaitDeleted(ClusterClient cluster, String name, KafkaFuture<Void> result, TopicOutcomes outcomes) {
+    private void awaitDeleted(ClusterClient cluster, String name, KafkaFuture<Void> result, Outcomes outcomes) {
         try {
             cluster.await(result, "delete topic " + name);
         } catch (CommandFailure e) {

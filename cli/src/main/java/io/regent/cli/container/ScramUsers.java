@@ -2,15 +2,13 @@ package io.regent.cli.container;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.cluster.ClusterConnection;
+import io.regent.broker.security.sasl.ScramCredentials;
 import io.regent.cli.common.CommandFailure;
 import io.regent.controller.zk.registry.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
-import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
-import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.utils.Sanitizer;
 
@@ -28,7 +26,8 @@ final class ScramUsers {
         try {
             EntityConfigs configs = new EntityConfigs(cluster.session());
             passwords.forEach((user, password) -> {
-                Map<String, String> credentials = credentials(password);
+                Map<String, String> credentials =
+                        ScramCredentials.of(ScramMechanism.mechanismNames(), password, ScramCredentials.MIN_ITERATIONS);
                 configs.change(ConfigZnode.EntityType.USERS, Sanitizer.sanitize(user), stored -> {
                             Map<String, String> all = new HashMap<>(stored);
                             all.putAll(credentials);
@@ -44,20 +43,5 @@ final class ScramUsers {
         } finally {
             cluster.connection().close();
         }
-    }
-
-    private static Map<String, String> credentials(String password) {
-        Map<String, String> credentials = new HashMap<>();
-        for (ScramMechanism mechanism : ScramMechanism.values()) {
-            try {
-                credentials.put(
-                        mechanism.mechanismName(),
-                        ScramCredentialUtils.credentialToString(
-                                new ScramFormatter(mechanism).generateCredential(password, mechanism.minIterations())));
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("this Java does not support " + mechanism.mechanismName(), e);
-            }
-        }
-        return credentials;
     }
 }

@@ -5,6 +5,7 @@ import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.network.Request;
+import io.regent.broker.security.sasl.ScramCredentials;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -41,13 +42,11 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.utils.Sanitizer;
 
 /**
- * Serves DescribeUserScramCredentials and AlterUserScramCredentials (KIP-554). The credentials are for the Apache Kafka
- * brokers of the cluster; this broker has no SASL listener.
+ * Serves DescribeUserScramCredentials and AlterUserScramCredentials (KIP-554).
  *
  * <p>Any request thread may call it; each user is altered on its own and gets its own error.
  */
 public record ScramCredentialsHandler(ConfigStore store) {
-    private static final int MAX_ITERATIONS = 16_384;
 
     public void register(ApiRouter.Builder router) {
         router.register(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, Rule.IN_HANDLER, this::describe)
@@ -174,7 +173,7 @@ public record ScramCredentialsHandler(ConfigStore store) {
         if (iterations < internal(change.mechanism).minIterations()) {
             throw new UnacceptableCredentialException("Too few iterations");
         }
-        if (iterations > MAX_ITERATIONS) {
+        if (iterations > ScramCredentials.MAX_ITERATIONS) {
             throw new UnacceptableCredentialException("Too many iterations");
         }
     }

@@ -6,29 +6,35 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a command has done to each of several topics. One failure does not hide the other results. One thread. */
-final class TopicOutcomes {
+/** What a command has done to each of several topics or users. One failure does not hide the other results. One thread. */
+final class Outcomes {
     private final List<String> lines = new ArrayList<>();
     private final List<Map<String, Object>> documents = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+    private final String field;
 
-    void add(String topic, String status, String line, Map<String, ?> details) {
+    /** @param field the name of the list in the JSON document */
+    Outcomes(String field) {
+        this.field = field;
+    }
+
+    void add(String name, String status, String line, Map<String, ?> details) {
         lines.add(line);
         documents.add(ImmutableMap.<String, Object>builder()
-                .put("name", topic)
+                .put("name", name)
                 .put("status", status)
                 .putAll(details)
                 .buildOrThrow());
     }
 
-    void fail(String topic, String reason) {
+    void fail(String name, String reason) {
         failures.add(reason);
-        documents.add(ImmutableMap.of("name", topic, "status", "failed", "error", reason));
+        documents.add(ImmutableMap.of("name", name, "status", "failed", "error", reason));
     }
 
     /** Returns the exit code. */
     int print(ClientOptions options) {
-        options.output().result(lines, Map.of("topics", documents));
+        options.output().result(lines, Map.of(field, documents));
         failures.forEach(options::warn);
         return Output.exitCode(failures.isEmpty());
     }

@@ -1,0 +1,24 @@
+package io.regent.cli.client;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** The SCRAM users of a cluster. Each method blocks for a bounded time, and fails with a message for the user. One thread. */
+interface Users extends AutoCloseable {
+
+    /** @param iterations empty if the stored credential cannot be parsed */
+    record Credential(String mechanism, Optional<Integer> iterations) {}
+
+    /** The users who have a credential, by name. */
+    SortedMap<String, List<Credential>> list();
+
+    /** Creates or replaces the user's credentials for these mechanisms. */
+    void set(String user, List<String> mechanisms, String password, int iterations);
+
+    /** Deletes these credentials, which must exist. The user's quotas stay. */
+    void delete(String user, List<String> mechanisms);
+
+    @Override
+    void close();
+}

@@ -121,8 +121,6 @@ public final class ControllerLoop {
         this.candidate =
                 new Candidate(settings, ports, phase, peers, silentNodes, timeline, clock, reachability, fitness);
         metrics.observe(this::status, inbox::size);
-        // An event outside a term is ignored, but makes the JVM generate the switch's class before a takeover needs it.
-        linkEvent(new LinkEvent.AllAcknowledged(0));
     }
 
     /**
@@ -257,14 +255,11 @@ public final class ControllerLoop {
         }
     }
 
-    /** This is no switch, because the JVM would generate its class just when the controller has died. */
     private void peerReport(PeerWatch.Report report) {
-        if (report instanceof PeerWatch.Dead dead) {
-            deathReports.died(dead);
-        } else if (report instanceof PeerWatch.Revived revived) {
-            deathReports.revived(revived);
-        } else {
-            silentNodes.silent((PeerWatch.Silence) report);
+        switch (report) {
+            case PeerWatch.Dead dead -> deathReports.died(dead);
+            case PeerWatch.Revived revived -> deathReports.revived(revived);
+            case PeerWatch.Silence silence -> silentNodes.silent(silence);
         }
     }
 
@@ -287,10 +282,10 @@ public final class ControllerLoop {
     }
 
     private void linkEvent(LinkEvent event) {
+        if (activeTerm == null || event.controllerEpoch() != activeTerm.term().epoch()) {
+            return;
+        }
         switch (event) {
-            case LinkEvent late
-            when activeTerm == null
-                    || late.controllerEpoch() != activeTerm.term().epoch() -> {}
             case LinkEvent.ResponseReceived responded -> activeTerm.add(responded.response());
             case LinkEvent.StaleControllerEpoch refused ->
                 activeTerm.epochRefusedBy(

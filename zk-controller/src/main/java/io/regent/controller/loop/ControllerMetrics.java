@@ -78,8 +78,6 @@ public final class ControllerMetrics implements AutoCloseable {
 
     /** Registers the gauges for this loop. */
     void observe(Supplier<LoopStatus> status, Supplier<Integer> inboxSize) {
-        // The JVM generates a class when a switch over types first runs. A takeover should not wait for that.
-        int unused = stateCode(new Event.RebalanceDue());
         ImageCounts.Cache counts = new ImageCounts.Cache();
         gauge("ActiveControllerCount", () -> status.get().active() ? 1 : 0);
         gauge("ControllerState", () -> state);

@@ -14,10 +14,11 @@ import org.apache.kafka.common.record.CompressionType;
 
 /** What the brokers are measured with. Workloads that share a cluster run in this order. */
 public enum Workload {
-    SMALL_1(Kind.PRODUCE, Writes.SMALL, Setup.ONE, 5_000, 2.5),
+    SMALL_1(Kind.PRODUCE, Writes.SMALL, Setup.ONE, 5_000, 3),
     LARGE_1(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.ONE, 600, 1.7),
     LZ4_1(Kind.PRODUCE, Writes.large(CompressionType.LZ4), Setup.ONE, 600, 1.7),
     ZSTD_1(Kind.PRODUCE, Writes.large(CompressionType.ZSTD), Setup.ONE, 600, 1.7),
+    WIDE_1(Kind.PRODUCE, Writes.WIDE, Setup.ONE, 300, 2.5),
     CATCH_UP(Kind.CATCH_UP, Writes.BACKLOG, Setup.ONE, 200, 1.3),
     TAIL(Kind.TAIL, Writes.SCATTERED, Setup.ONE, 200, 3),
     SMALL_3(Kind.PRODUCE, Writes.SMALL, Setup.THREE, 1_500, 3),
@@ -35,7 +36,7 @@ public enum Workload {
 
     /** The names, for the help, where only a constant can stand. */
     public static final String NAMES =
-            "small-1, large-1, lz4-1, zstd-1, catch-up, tail, small-3, single-3, large-3, sparse-3, wide-3,"
+            "small-1, large-1, lz4-1, zstd-1, wide-1, catch-up, tail, small-3, single-3, large-3, sparse-3, wide-3,"
                     + " producer-performance, consumer-performance, tls-small, tls-large, tls-catch-up, tls-tail, idle";
 
     private static final String ALL = "all";

@@ -36,6 +36,14 @@ class WorkloadTest {
     }
 
     @Test
+    void wideRequestsToOneBrokerNameFiftyPartitionsEachAndCoverAll() {
+        List<List<Integer>> requests = Workload.WIDE_1.writes.requestsOf(0, Workload.WIDE_1.setup.brokers());
+
+        assertThat(requests).allSatisfy(request -> assertThat(request).hasSize(50));
+        assertThat(requests.stream().flatMap(List::stream)).hasSize(600).doesNotHaveDuplicates();
+    }
+
+    @Test
     void onlyTheTimeOfCompilerThreadsCountsAsCompiling() {
         String rest = " S 1 2 3 0 -1 4194368 500 0 0 0 120 5 0 0 20 0 40 0";
 

@@ -140,9 +140,11 @@ class LauncherScriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"topic", "produce", "consume", "group", "user", "health"})
-    void aClientCommandGetsKafkaOpts(String command) throws Exception {
-        assertThat(run(java("25", release("25", "Any")), Map.of("KAFKA_OPTS", "-Da=1"), command))
-                .contains("-Da=1");
+    void aClientCommandGetsThePropertiesOfKafkaOptsButNotThePortsOfABroker(String command) throws Exception {
+        String ofBroker = "-javaagent:exporter.jar=9999 -Da=1 -Dcom.sun.management.jmxremote.port=9999";
+        assertThat(run(java("25", release("25", "Any")), Map.of("KAFKA_OPTS", ofBroker), command))
+                .contains("-Da=1")
+                .noneMatch(line -> line.endsWith("=9999"));
     }
 
     @Test

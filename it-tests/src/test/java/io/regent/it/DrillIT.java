@@ -29,7 +29,7 @@ class DrillIT {
 
     /**
      * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap take this one. Those that
-     * depend on the requests under way at the moment of a kill keep the default.
+     * test the faults kill and power keep the default, so that many requests are under way.
      */
     private static final String LOW_RATE = "--rate=96";
 
@@ -48,7 +48,7 @@ class DrillIT {
     @Tag("thorough")
     @Test
     void aKilledLeaderLosesNothingWhenDeathsAreDetectedByTheSessionOnly() throws Exception {
-        killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000), LOW_RATE);
+        killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000));
     }
 
     @Tag("thorough")
@@ -63,7 +63,6 @@ class DrillIT {
                                 List.of("-Dregent.no.namespaces=true"),
                                 "drill",
                                 "--plan=" + plan,
-                                LOW_RATE,
                                 "--json=" + json,
                                 "--html=" + html),
                         "")

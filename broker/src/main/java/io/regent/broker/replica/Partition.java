@@ -45,7 +45,7 @@ public final class Partition {
     private final PartitionContext context;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /** Readers share it, and whoever replaces or removes the log takes it alone, since the files are closed then. Taken before {@link #lock}. */
+    /** Keeps the log's files open during a read. Replacing or removing the log takes the write lock. It is acquired before {@link #lock}. */
     private final ReentrantReadWriteLock files = new ReentrantReadWriteLock();
 
     /** Rises before and after each change of the role or the log, so it is odd during one. */

@@ -292,7 +292,8 @@ public sealed interface Event {
      * It is time for the next step of a plan. The last one is durable, and brokers have had time to learn its throttles.
      *
      * @param moves all moves of the plan with this id; none if they cannot be read
-     * @param number counts the steps of this term; it selects the part of a large plan that this one examines
+     * @param number counts the steps of this term from 0. The first step throttles prepared moves again, and each step
+     *     examines another part of a large plan
      */
     record PlanStepDue(String planId, List<Move> moves, PlanReadings readings, long number) implements Event {
         @Override

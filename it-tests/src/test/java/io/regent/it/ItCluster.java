@@ -449,7 +449,7 @@ final class ItCluster implements AutoCloseable {
     /** Starts brokers, again whenever one exits, and waits until they serve. Kafka's exit while their old session exists. */
     void startSupervised(Integer... brokers) {
         await("brokers " + List.of(brokers) + " serve")
-                .atMost(TIMEOUT.multipliedBy(2))
+                .atMost(TIMEOUT.multipliedBy(5))
                 .pollInSameThread()
                 .until(() -> {
                     List<NodeName> nodes =

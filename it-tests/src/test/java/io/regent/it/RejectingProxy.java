@@ -8,13 +8,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /**
  * A TCP proxy that can reject connections like a firewall: it closes the existing ones and refuses new ones, while the server
- * behind it runs. It can also stall, like a network that drops packets: connections stay open, and nothing passes.
+ * behind it runs. It can also stall, like a network that drops packets: connections stay open, and nothing passes. Or it
+ * can be slow.
  *
  * <p>Any thread. Its own threads end with {@link #close}.
  */
@@ -27,6 +29,16 @@ final class RejectingProxy implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private ServerSocket listening;
     private volatile CountDownLatch stall = new CountDownLatch(0);
+    private volatile Speed speed = Speed.FULL;
+
+    private record Speed(long bytesPerSecond, int delayMs) {
+        static final Speed FULL = new Speed(Long.MAX_VALUE, 0);
+
+        /** Bytes that directly follow others have travelled with them, and are not delayed again. */
+        Duration timeFor(int bytes, boolean followsOthers) {
+            return Duration.ofMillis(bytes * 1_000L / bytesPerSecond + (followsOthers ? 0 : delayMs));
+        }
+    }
 
     /** @param target the port of the server, on this machine */
     RejectingProxy(int target) throws IOException {
@@ -64,6 +76,15 @@ final class RejectingProxy implements AutoCloseable {
     /** Forwards again, first what was sent meanwhile. */
     void resume() {
         stall.countDown();
+    }
+
+    /** Limits and delays each direction of each connection until {@link #restoreSpeed}. */
+    void slowDown(int bytesPerSecond, int delayMs) {
+        speed = new Speed(bytesPerSecond, delayMs);
+    }
+
+    void restoreSpeed() {
+        speed = Speed.FULL;
     }
 
     private void serve(ServerSocket from) {
@@ -105,7 +126,11 @@ final class RejectingProxy implements AutoCloseable {
                 to;
                 InputStream in = from.getInputStream()) {
             byte[] buffer = new byte[BUFFER_BYTES];
+            to.setTcpNoDelay(true);
+            boolean followsOthers = false;
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                Uninterruptibles.sleepUninterruptibly(speed.timeFor(length, followsOthers));
+                followsOthers = in.available() > 0;
                 Uninterruptibles.awaitUninterruptibly(stall);
                 to.getOutputStream().write(buffer, 0, length);
             }

@@ -1,0 +1,121 @@
+package io.regent.it;
+
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.BrokerProbe;
+import io.regent.cli.node.Signal;
+import io.regent.cli.node.ZooKeeperView;
+import io.regent.it.random.Cluster;
+import io.regent.it.random.Setup;
+import io.regent.it.random.SlowDisks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+
+/** The processes, proxies and disks of {@link RandomizedIT}. Brokers reach each other through proxies; clients connect directly. */
+final class RandomizedCluster implements Cluster, AutoCloseable {
+    private final Setup setup;
+    private final Path directory;
+    private final ItCluster cluster;
+    private final BrokerProxies proxies = new BrokerProxies();
+
+    /** @param directory takes the certificates and the agent of the slow disks */
+    RandomizedCluster(Setup setup, Path directory) throws IOException, ClassNotFoundException {
+        this.setup = setup;
+        this.directory = directory;
+        MixedLauncher launcher = new MixedLauncher().jvmOptions(List.of(SlowDisks.writeAgent(directory)));
+        Setup.BROKERS.stream().filter(setup::runsKafka).forEach(broker -> launcher.kafka("kafka-3.9", broker));
+        this.cluster = ItCluster.prepare(Setup.BROKERS.size(), Map.of(), launcher);
+    }
+
+    void start() throws IOException {
+        Certificates certificates = new Certificates(directory);
+        Map<String, String> settings = Settings.merged(setup.brokerSettings(), certificates.identity("broker"));
+        cluster.local()
+                .writeProperties(
+                        Setup.LOG_DIRS,
+                        broker -> Settings.merged(settings, Map.of("broker.rack", Setup.rackOf(broker))));
+        proxies.addTo(cluster);
+        for (int broker : Setup.BROKERS) {
+            cluster.configure(
+                    broker,
+                    "listener.security.protocol.map=PLAINTEXT:%s,BROKERS:%s"
+                            .formatted(setup.clientProtocol(), setup.brokerProtocol()));
+        }
+        cluster.connectWith(Settings.merged(certificates.trust(), Map.of("security.protocol", setup.clientProtocol())));
+        cluster.startZooKeeper();
+        cluster.startSupervised(Setup.BROKERS.toArray(Integer[]::new));
+    }
+
+    @Override
+    public Map<String, Object> clientSettings(Map<String, String> own) {
+        return Map.copyOf(Settings.merged(cluster.clientSettings(), own));
+    }
+
+    @Override
+    public BrokerProbe connect(int broker) throws IOException {
+        return cluster.probe(NodeName.broker(broker));
+    }
+
+    @Override
+    public ZooKeeperView zooKeeper() {
+        return cluster.zooKeeper();
+    }
+
+    @Override
+    public List<Path> logDirs(int broker) {
+        return cluster.local().files().logDirs(NodeName.broker(broker));
+    }
+
+    @Override
+    public boolean isDead(int broker) {
+        return cluster.isDead(broker);
+    }
+
+    @Override
+    public void signal(int broker, Signal signal) {
+        cluster.signal(broker, signal);
+    }
+
+    @Override
+    public void startBroker(int broker) {
+        cluster.startBroker(broker);
+    }
+
+    @Override
+    public void slowLink(int broker, int bytesPerSecond, int delayMs) {
+        proxies.of(broker).slowDown(bytesPerSecond, delayMs);
+    }
+
+    @Override
+    public void stallLink(int broker) {
+        proxies.of(broker).stall();
+    }
+
+    @Override
+    public void restoreLink(int broker) {
+        proxies.of(broker).restoreSpeed();
+        proxies.of(broker).resume();
+    }
+
+    /** Copies the brokers' whole logs, and returns the absolute path of the copies. */
+    Path saveLogs(Path target) throws IOException {
+        Files.createDirectories(target);
+        for (NodeName broker : cluster.local().brokers()) {
+            Path log = cluster.local().files().log(broker);
+            if (Files.exists(log)) {
+                Files.copy(log, target.resolve(broker + ".log"), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        return target.toAbsolutePath();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (proxies) {
+            cluster.close();
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.regent.it.random;
+
+import io.regent.cli.node.BrokerProbe;
+import io.regent.cli.node.Signal;
+import io.regent.cli.node.ZooKeeperView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** What a run needs of its brokers. Any thread may connect; only the run's thread injects faults. */
+public interface Cluster {
+    /** The settings with which a Java client connects, and its own. */
+    Map<String, Object> clientSettings(Map<String, String> own);
+
+    BrokerProbe connect(int broker) throws IOException;
+
+    ZooKeeperView zooKeeper();
+
+    List<Path> logDirs(int broker);
+
+    boolean isDead(int broker);
+
+    void signal(int broker, Signal signal);
+
+    void startBroker(int broker);
+
+    /** Slows down the connections that other brokers make to this one. */
+    void slowLink(int broker, int bytesPerSecond, int delayMs);
+
+    /** Holds back all bytes of the connections that other brokers make to this one. */
+    void stallLink(int broker);
+
+    void restoreLink(int broker);
+}

@@ -1,0 +1,106 @@
+package io.regent.it.random;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+/** The randomized test's checks fail when they should, and its seed determines what it does. */
+class ModelTest {
+    private static final TopicPartition PLAIN = Topic.PLAIN.partitions().getFirst();
+
+    private final Ledger ledger = new Ledger();
+    private final Reading reading = new Reading("a reader", IsolationLevel.READ_COMMITTED, ledger);
+
+    @Test
+    void anotherRecordAtACommittedOffsetIsAViolation() {
+        ledger.commit(PLAIN, 7, record(0), "a writer");
+        show(7, record(0));
+        assertThatThrownBy(() -> show(7, record(1))).hasMessageStartingWith("Offset 7 of PLAIN-0 had record 0");
+    }
+
+    @Test
+    void aChangeOfAnyByteIsAViolation() {
+        show(0, record(0));
+        for (int i = 0; i < record(0).value().length; i++) {
+            byte[] damaged = record(0).value();
+            damaged[i]++;
+            assertThatThrownBy(() -> reading.add(PLAIN, 0, record(0).key(), damaged))
+                    .hasMessageStartingWith("Offset 0");
+        }
+    }
+
+    @Test
+    void aSkippedOffsetIsMissingUntilItMayBeDeleted() {
+        ledger.commit(PLAIN, 0, record(0), "a writer");
+        show(1, record(1));
+        assertThat(reading.missing(List.of(PLAIN)).orElseThrow()).contains("offset 0 of PLAIN-0");
+        ledger.allowDeletion(PLAIN, 1);
+        assertThat(reading.missing(List.of(PLAIN))).isEmpty();
+    }
+
+    @Test
+    void onlyACompactedTopicMayLoseAReplacedRecord() {
+        TopicPartition compacted = Topic.COMPACTED.partitions().getFirst();
+        for (int offset = 0; offset < 4; offset++) {
+            ledger.commit(compacted, offset, record(offset), "a writer");
+            ledger.commit(PLAIN, offset, record(offset), "a writer");
+        }
+        assertThat(ledger.required(compacted, IsolationLevel.READ_COMMITTED)).containsExactly(0L, 2L, 3L);
+        assertThat(ledger.required(PLAIN, IsolationLevel.READ_COMMITTED)).containsExactly(0L, 1L, 2L, 3L);
+        ledger.commit(compacted, 4, record(0), "a retry");
+        assertThat(ledger.required(compacted, IsolationLevel.READ_COMMITTED)).containsExactly(2L, 3L, 4L);
+    }
+
+    @Test
+    void aTransactionMayBeShownOnlyAfterItsWriterCommits() {
+        Payload payload = new Payload(0, 0, Writer.Kind.TRANSACTIONAL, false, 0);
+        assertThatThrownBy(() -> show(0, payload)).hasMessageContaining("open or aborted");
+        ledger.release(List.of(payload));
+        show(0, payload);
+    }
+
+    @Test
+    void aDuplicateOfAnIdempotentWriterIsAViolation() {
+        show(0, record(0));
+        show(1, record(1));
+        ledger.checkOrder(PLAIN);
+        show(2, record(1));
+        assertThatThrownBy(() -> ledger.checkOrder(PLAIN)).hasMessageContaining("offset 2 of PLAIN-0");
+    }
+
+    @Test
+    void theSeedDeterminesSettingsAndFaults() {
+        assertThat(Setup.draw(1)).isEqualTo(Setup.draw(1));
+        assertThat(faults(1)).isEqualTo(faults(1)).isNotEqualTo(faults(2));
+    }
+
+    @Test
+    void theSeedOfCiHasKafkaTlsSlowDisksAndSlowLinks() {
+        Setup setup = Setup.draw(Setup.SEED_OF_CI);
+        assertThat(setup.withKafka()).isTrue();
+        assertThat(setup.brokerProtocol()).isEqualTo("SSL");
+        assertThat(faults(Setup.SEED_OF_CI)).contains("Delay each", "Slow the link");
+    }
+
+    private static String faults(long seed) {
+        return Stream.generate(new Rounds(Setup.draw(seed))::next)
+                .limit(5)
+                .flatMap(List::stream)
+                .map(Step::description)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static Payload record(int sequence) {
+        return new Payload(0, sequence, Writer.Kind.REORDERING, false, 20);
+    }
+
+    private void show(long offset, Payload payload) {
+        reading.add(PLAIN, offset, payload.key(), payload.value());
+    }
+}

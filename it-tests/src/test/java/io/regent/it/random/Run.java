@@ -1,0 +1,130 @@
+package io.regent.it.random;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.IsolationLevel;
+
+/** One run on a cluster that serves: it starts the traffic, applies rounds of faults, and audits the result. One thread. */
+public final class Run implements AutoCloseable {
+    /** A broker that is the last in-sync replica of a partition is never replaced. This is longer than its ZooKeeper session. */
+    private static final Duration REPLACEMENT_WAIT = Duration.ofSeconds(12);
+
+    private final Setup setup;
+    private final Cluster cluster;
+    private final Journal journal;
+    private final Admin admin;
+    private final TopicAdmin topics;
+    private final StoredStates states;
+    private Traffic lasting;
+    private Traffic recreated;
+    private int recreations;
+
+    public Run(Setup setup, Cluster cluster, Journal journal) {
+        this.setup = setup;
+        this.cluster = cluster;
+        this.journal = journal;
+        this.admin = Admin.create(cluster.clientSettings(Map.of("metadata.max.age.ms", "1000")));
+        this.topics = new TopicAdmin(admin, cluster, setup, journal);
+        this.states = new StoredStates(cluster);
+    }
+
+    /** Begins new rounds for this long. A violation is thrown as an {@link AssertionError}. */
+    public void execute(Duration length) throws Exception {
+        startLastingTraffic();
+        startRecreatedTraffic();
+        lasting.awaitRecords();
+        Rounds rounds = new Rounds(setup);
+        long startNs = System.nanoTime();
+        for (int round = 1; System.nanoTime() - startNs < length.toNanos(); round++) {
+            journal.note("Round " + round);
+            play(rounds.next());
+        }
+        journal.require(topics::unfinishedReassignment);
+        recreated.audit(topics);
+        lasting.audit(topics);
+    }
+
+    private void play(List<Step> round) throws Exception {
+        lasting.setPaused(false);
+        for (Step step : round) {
+            journal.note("  " + step.description());
+            step.action().applyTo(this);
+            journal.pass(step.pauseMs());
+        }
+        processes().requireAllServing();
+        journal.require(states::unhealthy);
+    }
+
+    private void startLastingTraffic() throws InterruptedException {
+        lasting = new Traffic(cluster, journal, topics.create(Topic.LASTING));
+        setup.writers().forEach(writer -> lasting.addWriter(writer, setup.seed()));
+        lasting.addReorderingWriter(states, setup.seed());
+        setup.readers().forEach(lasting::addReader);
+        lasting.addConsumer(IsolationLevel.READ_UNCOMMITTED, "");
+        lasting.addConsumer(IsolationLevel.READ_COMMITTED, setup.consumerRack());
+        Setup.BROKERS.forEach(broker -> lasting.addWatch(broker, states));
+    }
+
+    /** Each incarnation of the topic gets other records, so that a log which has survived the deletion contradicts the ledger. */
+    private void startRecreatedTraffic() throws InterruptedException {
+        recreated = new Traffic(cluster, journal, topics.create(List.of(Topic.RECREATED)));
+        recreations++;
+        recreated.addWriter(setup.writers().getFirst(), setup.seed() + recreations);
+    }
+
+    void recreateTopic() throws InterruptedException {
+        recreated.audit(topics);
+        recreated.close();
+        topics.delete(Topic.RECREATED);
+        startRecreatedTraffic();
+    }
+
+    void awaitReplacement(int leader) throws InterruptedException {
+        journal.await(REPLACEMENT_WAIT, () -> states.ledBy(leader))
+                .ifPresent(partition -> journal.note("    It still leads " + partition));
+    }
+
+    /** What a thread does after its long wait for the disk stays visible to {@link IsrWatch}, as replication cannot undo it at once. */
+    void repairDisksBehindStalledLinks() throws IOException {
+        Setup.BROKERS.forEach(cluster::stallLink);
+        for (int broker : Setup.BROKERS) {
+            disks().restore(broker);
+        }
+    }
+
+    void repairLinks() {
+        Setup.BROKERS.forEach(cluster::restoreLink);
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    Traffic traffic() {
+        return lasting;
+    }
+
+    Operator operator() {
+        return new Operator(admin, cluster, journal);
+    }
+
+    Processes processes() {
+        return new Processes(cluster, journal);
+    }
+
+    SlowDisks disks() {
+        return new SlowDisks(cluster);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        try (states;
+                Traffic first = lasting;
+                Traffic second = recreated) {
+            admin.close(Duration.ZERO);
+        }
+    }
+}

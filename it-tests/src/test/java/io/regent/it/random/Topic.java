@@ -1,0 +1,63 @@
+package io.regent.it.random;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** The topics of a run. Each has a setting or a fault of its own. */
+enum Topic {
+    PLAIN(6, 3, Map.of()),
+    STAMPED(4, 3, Map.of("message.timestamp.type", "LogAppendTime", "compression.type", "producer")),
+    FLUSHED(2, 3, Map.of("flush.messages", "1")),
+    COMPACTED(2, 3, Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.2")),
+    /** The operator deletes its oldest records. */
+    TRIMMED(2, 3, Map.of()),
+    /** The operator reassigns it. */
+    MOVED(2, 2, Map.of("leader.replication.throttled.replicas", "*", "follower.replication.throttled.replicas", "*")),
+    /** The operator deletes it and creates it again. */
+    RECREATED(2, 3, Map.of());
+
+    static final List<Topic> LASTING =
+            Stream.of(values()).filter(topic -> topic != RECREATED).toList();
+
+    private final int partitions;
+    private final int replicas;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The maps of Map.of are immutable.
+    private final Map<String, String> settings;
+
+    Topic(int partitions, int replicas, Map<String, String> settings) {
+        this.partitions = partitions;
+        this.replicas = replicas;
+        this.settings = settings;
+    }
+
+    static Topic of(TopicPartition partition) {
+        return valueOf(partition.topic());
+    }
+
+    static List<TopicPartition> partitionsOf(List<Topic> topics) {
+        return topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
+    }
+
+    List<TopicPartition> partitions() {
+        return IntStream.range(0, partitions)
+                .mapToObj(number -> new TopicPartition(name(), number))
+                .toList();
+    }
+
+    int replicas() {
+        return replicas;
+    }
+
+    Map<String, String> settings() {
+        return settings;
+    }
+
+    /** Where records are removed, a replica may never see a producer's last batches, and then cannot recognize a retry. */
+    boolean keepsAllRecords() {
+        return this != COMPACTED && this != TRIMMED;
+    }
+}

@@ -1,0 +1,99 @@
+package io.regent.it.random;
+
+import io.regent.cli.node.BrokerProbe;
+import io.regent.cli.node.ZooKeeperView;
+import io.regent.metadata.znode.TopicZnode;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.zookeeper.KeeperException;
+
+/** Creates, describes and deletes topics while no fault is active. It repeats a request until the effect is visible. */
+record TopicAdmin(Admin admin, Cluster cluster, Setup setup, Journal journal) {
+
+    /** Returns the ids of the new topics. */
+    Map<Topic, Uuid> create(List<Topic> topics) throws InterruptedException {
+        Map<Topic, Uuid> ids = new TreeMap<>();
+        for (Topic topic : topics) {
+            NewTopic wanted = new NewTopic(topic.name(), topic.partitions().size(), (short) topic.replicas())
+                    .configs(setup.topics().get(topic));
+            journal.require(() -> failureOf(admin.createTopics(List.of(wanted)).all(), TopicExistsException.class));
+            journal.require(() -> {
+                ids.put(topic, describe(topic).topicId());
+                return Optional.empty();
+            });
+        }
+        return ids;
+    }
+
+    /** Returns when no broker knows the topic, so that new clients cannot meet its old leader epochs. */
+    void delete(Topic topic) throws InterruptedException {
+        journal.require(() ->
+                failureOf(admin.deleteTopics(List.of(topic.name())).all(), UnknownTopicOrPartitionException.class));
+        journal.require(() -> traceOf(topic));
+    }
+
+    Map<TopicPartition, List<Integer>> replicasOf(List<Topic> topics) throws InterruptedException, ExecutionException {
+        Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
+        for (Topic topic : topics) {
+            for (TopicPartitionInfo info : describe(topic).partitions()) {
+                replicas.put(
+                        new TopicPartition(topic.name(), info.partition()),
+                        info.replicas().stream().map(Node::id).toList());
+            }
+        }
+        return replicas;
+    }
+
+    Optional<String> unfinishedReassignment() throws InterruptedException, ExecutionException {
+        return admin.listPartitionReassignments().reassignments().get().entrySet().stream()
+                .findFirst()
+                .map(move -> "a reassignment has not ended: " + move);
+    }
+
+    private TopicDescription describe(Topic topic) throws InterruptedException, ExecutionException {
+        return admin.describeTopics(List.of(topic.name())).allTopicNames().get().get(topic.name());
+    }
+
+    private Optional<String> traceOf(Topic topic) throws IOException, InterruptedException, KeeperException {
+        try (ZooKeeperView view = cluster.zooKeeper()) {
+            if (view.client().exists(TopicZnode.path(topic.name()), false) != null) {
+                return Optional.of("ZooKeeper still has the deleted topic " + topic);
+            }
+        }
+        for (int broker : Setup.BROKERS) {
+            try (BrokerProbe probe = cluster.connect(broker)) {
+                if (probe.metadata(List.of(topic.name())).errors().isEmpty()) {
+                    return Optional.of("broker " + broker + " still lists the deleted topic " + topic);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** @param repeated the error which says that an earlier attempt took effect */
+    private static Optional<String> failureOf(Future<?> request, Class<?> repeated) throws InterruptedException {
+        try {
+            request.get();
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            return repeated.isInstance(e.getCause())
+                    ? Optional.empty()
+                    : Optional.of("a topic cannot be created or deleted: " + e.getCause());
+        }
+    }
+}

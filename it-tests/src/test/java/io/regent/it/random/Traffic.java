@@ -1,0 +1,105 @@
+package io.regent.it.random;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** The clients and the ledger of some topics, from the creation of the topics to their last check. */
+final class Traffic implements AutoCloseable {
+    private static final int AUDIT_PARTITION_BYTES = 1 << 20;
+
+    private final Cluster cluster;
+    private final Journal journal;
+    private final List<Topic> topics;
+    private final List<TopicPartition> partitions;
+    private final Map<TopicPartition, Uuid> topicIds;
+    private final Ledger ledger = new Ledger();
+    private final ClientThreads threads;
+    private final List<Writer> writers = new ArrayList<>();
+    private final List<Sender> senders = new ArrayList<>();
+    private final List<JavaReader> consumers = new ArrayList<>();
+    private final List<ReplicaReader> readers = new ArrayList<>();
+
+    Traffic(Cluster cluster, Journal journal, Map<Topic, Uuid> created) {
+        this.cluster = cluster;
+        this.journal = journal;
+        this.topics = List.copyOf(created.keySet());
+        this.partitions = Topic.partitionsOf(topics);
+        this.topicIds = partitions.stream()
+                .collect(Collectors.toMap(partition -> partition, partition -> created.get(Topic.of(partition))));
+        this.threads = new ClientThreads(journal);
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    void addWriter(Writer.Profile profile, long seed) {
+        Writer writer = new Writer(profile, cluster, topics, ledger, new Dice(seed, "writer " + profile.id()));
+        writers.add(writer);
+        senders.add(threads.start(writer));
+    }
+
+    void addReorderingWriter(StoredStates states, long seed) {
+        senders.add(threads.start(new ReorderingWriter(cluster, states, topics, ledger, new Dice(seed, "reordering"))));
+    }
+
+    void addConsumer(IsolationLevel isolation, String rack) {
+        consumers.add(threads.start(new JavaReader(isolation, rack, cluster, partitions, ledger)));
+    }
+
+    void addReader(ReplicaReader.Profile profile) {
+        readers.add(threads.start(new ReplicaReader(profile, cluster, topicIds, ledger)));
+    }
+
+    void addWatch(int broker, StoredStates states) {
+        threads.start(new IsrWatch(broker, cluster, states, partitions, ledger));
+    }
+
+    void setPaused(boolean paused) {
+        senders.forEach(sender -> sender.setPaused(paused));
+    }
+
+    void rush() {
+        writers.forEach(Writer::rush);
+    }
+
+    /** Waits until each partition has a committed record, so that no check passes for lack of records. */
+    void awaitRecords() throws InterruptedException {
+        journal.require(() -> partitions.stream()
+                .filter(partition -> ledger.end(partition) == 0)
+                .findFirst()
+                .map(partition -> partition + " has no record"));
+    }
+
+    /** Ends the writing. All sends must succeed, all readers must catch up, and each replica must have all that the ledger has. */
+    void audit(TopicAdmin admin) throws InterruptedException {
+        awaitRecords();
+        setPaused(true);
+        for (Sender sender : senders) {
+            journal.require(sender::unfinished);
+        }
+        Setup.BROKERS.forEach(broker ->
+                addReader(new ReplicaReader.Profile(broker, ApiKeys.FETCH.latestVersion(), AUDIT_PARTITION_BYTES)));
+        for (ReplicaReader reader : readers) {
+            journal.require(() -> reader.missing(admin.replicasOf(topics)));
+        }
+        for (JavaReader consumer : consumers) {
+            journal.require(() -> consumer.reading().missing(partitions));
+        }
+        partitions.stream()
+                .filter(partition -> Topic.of(partition).keepsAllRecords())
+                .forEach(ledger::checkOrder);
+        journal.note("All replicas and readers of " + topics + " agree on " + ledger.size() + " records");
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        threads.close();
+    }
+}

@@ -55,7 +55,7 @@ final class BrokerConnection implements AutoCloseable {
     void handshake(Node node, ConnectionSecurity security) throws IOException {
         Optional<SSLEngine> engine = security.newEngine(node.host(), node.port());
         if (engine.isPresent()) {
-            TlsLink tls = new TlsLink(socket, engine.get());
+            TlsLink tls = socket.withTls(engine.get());
             link = tls;
             tls.handshake();
         }

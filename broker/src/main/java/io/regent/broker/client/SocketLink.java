@@ -11,6 +11,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.Node;
 
 /** A TCP connection. */
@@ -72,7 +73,7 @@ final class SocketLink implements Link {
     }
 
     /** Writes what the socket takes without a wait. */
-    int writeNow(ByteBuffer bytes) throws IOException {
+    private int writeNow(ByteBuffer bytes) throws IOException {
         int count = channel.write(bytes);
         if (count > 0) {
             waiter.onSent();
@@ -90,16 +91,25 @@ final class SocketLink implements Link {
     }
 
     /** Reads what has arrived, which may be nothing. */
-    int readNow(ByteBuffer into) throws IOException {
+    private int readNow(ByteBuffer into) throws IOException {
         int count = channel.read(into);
         if (count < 0) {
-            throw new EOFException("the broker closed the connection");
+            throw closedByBroker();
         }
         if (count > 0) {
             waiter.onReceived();
         }
         drained = into.hasRemaining();
         return count;
+    }
+
+    static EOFException closedByBroker() {
+        return new EOFException("the broker closed the connection");
+    }
+
+    /** The link that replaces this one, before its handshake. */
+    TlsLink withTls(SSLEngine engine) throws IOException {
+        return new TlsLink(key, engine, waiter);
     }
 
     /** Whether the peer has neither closed the connection nor sent anything. If not, the connection cannot be used any more. */

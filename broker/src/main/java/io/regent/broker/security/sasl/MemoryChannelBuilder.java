@@ -5,9 +5,6 @@ import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.memory.MemoryPool;
-import org.apache.kafka.common.network.ChannelMetadataRegistry;
-import org.apache.kafka.common.network.CipherInformation;
-import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.ListenerName;
@@ -60,32 +57,6 @@ abstract class MemoryChannelBuilder extends SaslChannelBuilder {
     }
 
     final KafkaChannel channel(String id, MemorySocket socket) {
-        return buildChannel(id, socket.key(), NetworkReceive.UNLIMITED, MemoryPool.NONE, new ClientSoftware());
-    }
-
-    /** Keeps what the ApiVersions request before the login says about the client. */
-    private static final class ClientSoftware implements ChannelMetadataRegistry {
-        private ClientInformation client = ClientInformation.EMPTY;
-
-        @Override
-        public void registerClientInformation(ClientInformation named) {
-            client = named;
-        }
-
-        @Override
-        public ClientInformation clientInformation() {
-            return client;
-        }
-
-        @Override
-        public void registerCipherInformation(CipherInformation cipher) {}
-
-        @Override
-        public CipherInformation cipherInformation() {
-            return null;
-        }
-
-        @Override
-        public void close() {}
+        return buildChannel(id, socket.key(), NetworkReceive.UNLIMITED, MemoryPool.NONE, new ChannelMetadata());
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.lab.traffic.workload;
 
+import io.regent.broker.security.sasl.ChannelMetadata;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -12,9 +13,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.apache.kafka.common.network.ChannelBuilder;
-import org.apache.kafka.common.network.ChannelMetadataRegistry;
-import org.apache.kafka.common.network.CipherInformation;
-import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.NetworkSend;
@@ -44,7 +42,7 @@ final class Link implements Closeable {
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
             SelectionKey key = socket.register(selector, 0, attachment);
             KafkaChannel channel = builder.buildChannel(
-                    address.toString(), key, MAX_RESPONSE_BYTES, new KeptBuffer(), new NoMetadata());
+                    address.toString(), key, MAX_RESPONSE_BYTES, new KeptBuffer(), new ChannelMetadata());
             channel.finishConnect();
             long startNanos = System.nanoTime();
             for (channel.prepare(); !channel.ready(); channel.prepare()) {
@@ -123,27 +121,5 @@ final class Link implements Closeable {
         public boolean isOutOfMemory() {
             return false;
         }
-    }
-
-    /** Kafka's channel reports its cipher for metrics, which the load does not have. */
-    private static final class NoMetadata implements ChannelMetadataRegistry {
-        @Override
-        public void registerCipherInformation(CipherInformation cipher) {}
-
-        @Override
-        public CipherInformation cipherInformation() {
-            return null;
-        }
-
-        @Override
-        public void registerClientInformation(ClientInformation client) {}
-
-        @Override
-        public ClientInformation clientInformation() {
-            return ClientInformation.EMPTY;
-        }
-
-        @Override
-        public void close() {}
     }
 }

@@ -1,14 +1,10 @@
 package io.regent.controller.zk.registry;
 
-import com.google.common.base.Throwables;
-import io.regent.controller.zk.client.Curators;
-import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZkUnreachableException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeoutException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -18,26 +14,9 @@ import org.apache.zookeeper.data.ACL;
 /** Reads and sets the ACLs of znodes, over a short session of its own. Its methods block; any thread. */
 record AclSession(CuratorFramework curator, ZkSettings settings) {
 
-    interface Work<T> {
-        T run(AclSession session) throws Exception;
-    }
-
     /** @throws ZkUnreachableException if ZooKeeper refuses, or does not respond in time */
-    static <T> T call(ZkSettings settings, Work<T> work) {
-        try (CuratorFramework curator = Curators.connect(
-                settings.connect(), settings.sessionTimeoutMs(), settings.connectionTimeoutMs(), settings.security())) {
-            return work.run(new AclSession(curator, settings));
-        } catch (KeeperException e) {
-            throw ZkUnreachableException.unusable(settings, new ZkFailure(e.code(), e.getPath()));
-        } catch (TimeoutException e) {
-            throw ZkUnreachableException.timedOut(settings);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw ZkUnreachableException.timedOut(settings);
-        } catch (Exception e) {
-            Throwables.throwIfInstanceOf(e, IllegalStateException.class);
-            throw ZkUnreachableException.unusable(settings, e);
-        }
+    static <T> T call(ZkSettings settings, ShortSession.Work<AclSession, T> work) {
+        return ShortSession.call(settings, settings.connect(), curator -> work.run(new AclSession(curator, settings)));
     }
 
     Set<ACL> aclOf(String path) throws Exception {

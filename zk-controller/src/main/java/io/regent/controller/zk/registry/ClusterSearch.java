@@ -1,13 +1,11 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Curators;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.metadata.znode.ClusterIdZnode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeoutException;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
@@ -28,22 +26,16 @@ public final class ClusterSearch {
      * @throws ZkUnreachableException when ZooKeeper does not respond in time
      */
     public static void require(ZkSettings settings) {
-        String others;
-        try (CuratorFramework curator = Curators.connect(
-                settings.servers(), settings.sessionTimeoutMs(), settings.connectionTimeoutMs(), settings.security())) {
-            if (holdsCluster(curator, settings.chroot())) {
-                return;
+        ShortSession.call(settings, settings.servers(), curator -> {
+            if (!holdsCluster(curator, settings.chroot())) {
+                throw noCluster(settings, otherClusters(curator));
             }
-            others = otherClusters(curator);
-        } catch (TimeoutException e) {
-            throw ZkUnreachableException.timedOut(settings);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw ZkUnreachableException.timedOut(settings);
-        } catch (Exception e) {
-            throw ZkUnreachableException.unusable(settings, e);
-        }
-        throw new IllegalStateException("zookeeper.connect=" + settings.connect()
+            return null;
+        });
+    }
+
+    private static IllegalStateException noCluster(ZkSettings settings, String others) {
+        return new IllegalStateException("zookeeper.connect=" + settings.connect()
                 + ": there is no cluster under the path "
                 + (settings.chroot().isEmpty() ? "/" : settings.chroot())
                 + (settings.chroot().contains(",")

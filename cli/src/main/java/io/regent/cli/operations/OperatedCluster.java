@@ -85,16 +85,9 @@ public final class OperatedCluster implements AutoCloseable {
         }
     }
 
-    /**
-     * Connects for reading and writing credentials, also before the first broker has started. In that case a login is enough to protect
-     * new znodes, as with Kafka's tool.
-     */
+    /** Connects for reading and writing credentials, also before the first broker has started. */
     public static OperatedCluster openForUsers(String connect, ClientSettings settings, boolean createsChroot) {
-        return connect(
-                connect,
-                settings,
-                given -> ClusterAcls.forKafkasZnodes(given.security().hasLogin() ? given.settingAcls(true) : given),
-                createsChroot);
+        return connect(connect, settings, ClusterAcls::forCredentials, createsChroot);
     }
 
     private static OperatedCluster connect(

@@ -159,12 +159,37 @@ class UserCommandsTest {
         assertThat(rightsOfAnyone("/regent/marks")).isEqualTo(ZooDefs.Perms.READ);
     }
 
-    private int rightsOfAnyone(String path) throws Exception {
-        try (CuratorFramework owner = Curators.connect(
+    @ParameterizedTest
+    @CsvSource({"true, false, true", "false, true, true", "false, false, false"})
+    void inAnOpenClusterACredentialIsProtectedIfTheFileOrItsParentSaysSo(
+            boolean setsAcls, boolean isParentProtected, boolean isProtected) throws Exception {
+        String cluster = "/open-" + setsAcls + "-" + isParentProtected;
+        try (CuratorFramework owner = owner()) {
+            owner.create().creatingParentsIfNeeded().forPath(CHROOT + cluster + "/brokers/ids");
+            String users = owner.create().creatingParentsIfNeeded().forPath(CHROOT + cluster + "/config/users");
+            if (isParentProtected) {
+                owner.setACL().withACL(ZooDefs.Ids.CREATOR_ALL_ACL).forPath(users);
+            }
+        }
+        Path keys = file(ZkSecurity.JAAS_CONFIG + "=" + ZOOKEEPER_LOGIN + (setsAcls ? "\nzookeeper.set.acl=true" : ""));
+
+        CommandCluster.runAsTyped("user add alice --zookeeper " + zooKeeper.connectString() + CHROOT + cluster
+                        + " --password-file " + file("secret") + " --command-config " + keys)
+                .exitsWith(0);
+
+        assertThat(rightsOfAnyone(cluster + "/config/users/alice")).isEqualTo(isProtected ? 0 : ZooDefs.Perms.ALL);
+    }
+
+    private CuratorFramework owner() throws Exception {
+        return Curators.connect(
                 zooKeeper.connectString(),
                 60_000,
                 60_000,
-                ZkSecurity.of(Map.of(ZkSecurity.JAAS_CONFIG, ZOOKEEPER_LOGIN)))) {
+                ZkSecurity.of(Map.of(ZkSecurity.JAAS_CONFIG, ZOOKEEPER_LOGIN)));
+    }
+
+    private int rightsOfAnyone(String path) throws Exception {
+        try (CuratorFramework owner = owner()) {
             return owner.getACL().forPath(CHROOT + path).stream()
                     .filter(acl -> acl.getId().equals(ZooDefs.Ids.ANYONE_ID_UNSAFE))
                     .mapToInt(ACL::getPerms)

@@ -3,6 +3,7 @@ package io.regent.controller.zk.registry;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.ConfigZnode;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,23 @@ public final class ClusterAcls {
     /** The same for the znodes under {@code /regent}, which are protected earlier while a running cluster is being secured. */
     public static ZkSettings forOwnZnodes(ZkSettings settings) {
         return following(settings, List.of(OwnZnodes.ROOT, BrokerZnode.PARENT));
+    }
+
+    /**
+     * The same for credentials. They are also protected if the settings ask for it, or if their parent is protected. Before the first
+     * broker has started, a login is enough, as with Kafka's tool.
+     */
+    public static ZkSettings forCredentials(ZkSettings settings) {
+        if (settings.security().setsAcls() || !settings.security().hasIdentity()) {
+            return settings;
+        }
+        return AclSession.call(settings, session -> {
+            boolean isParentOpen =
+                    session.isOpen(ConfigZnode.EntityType.USERS.parent()).orElse(true);
+            boolean isClusterOpen = session.isOpen(BrokerZnode.PARENT)
+                    .orElse(!settings.security().hasLogin());
+            return settings.settingAcls(!isParentOpen || !isClusterOpen);
+        });
     }
 
     /** The first of the places that exists decides. A client without an identity can create nothing in a protected place. */

@@ -9,9 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.cluster.ClusterConnection;
+import io.regent.broker.network.LogLines;
+import io.regent.broker.security.TestCertificates;
 import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.SilenceZnodes;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -33,6 +37,7 @@ import org.apache.zookeeper.KeeperException.NoAuthException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +49,7 @@ class ZnodeAclTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String CHROOT = "/site/kafka";
+    private static final String ORDERS = CHROOT + "/brokers/topics/orders";
     private static final String OPEN = "world:anyone:cdrwa";
     private static final String SECRET = "sasl:kafka:cdrwa";
     private static final String READABLE = SECRET + " world:anyone:r";
@@ -180,6 +186,87 @@ class ZnodeAclTest {
         assertThat(acls.remove(foreign)).isEqualTo(OPEN);
         assertThat(acls).containsKey(CHROOT + "/brokers/topics/orders/partitions/1/state");
         acls.forEach((path, acl) -> assertThat(acl).as(path).isEqualTo(kafkasAcl(path.replace(CHROOT, ""))));
+    }
+
+    /** Writes the znodes of a cluster without ACLs, in which the brokers 1 and 2 hold replicas and are stopped. */
+    private void createOpenCluster() throws Exception {
+        connect(Map.of());
+        anonymous
+                .create()
+                .forPath(ORDERS, "{\"version\":1,\"partitions\":{\"0\":[1,2]}}".getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Takes the first step of a start, by default as broker 1. */
+    private void connect(Map<String, String> keys) {
+        Map<String, String> defaults = Map.of("broker.id", "1", "zookeeper.connect", zooKeeper.connect() + CHROOT);
+        ClusterConnection.open(BrokerConfig.fromMap(with(defaults, keys)))
+                .connection()
+                .close();
+    }
+
+    private void register(int brokerId, List<ACL> acl) throws Exception {
+        owner.create().withACL(acl).forPath(CHROOT + "/brokers/ids/" + brokerId);
+    }
+
+    @Test
+    void aStoppedBrokerIsNotLockedOut() throws Exception {
+        createOpenCluster();
+
+        try (LogLines log = new LogLines()) {
+            connect(SECURE);
+
+            assertThat(acls(owner, CHROOT + "/brokers").values()).containsOnly(OPEN);
+            assertThat(log.containing("the brokers [2] are stopped")).hasSize(1);
+        }
+    }
+
+    @Test
+    void aControllerOnlyNodeLeavesKafkasZnodesOpen() throws Exception {
+        createOpenCluster();
+        register(1, ZkSecurity.of(SECURE).acls("/brokers"));
+        register(2, ZkSecurity.of(SECURE).acls("/brokers"));
+
+        connect(with(SECURE, Map.of("broker.id", "3", "regent.node.roles", "controller")));
+
+        assertThat(acls(owner, ORDERS).values()).containsOnly(OPEN);
+    }
+
+    @Test
+    @Tag("thorough")
+    void oneSharedIdentityIsEnoughForTheRepair(@TempDir Path dir) throws Exception {
+        Map<String, String> keys = with(SecuredZooKeeper.tls(TestCertificates.client()), LOGIN);
+        try (SecuredZooKeeper withTls = new SecuredZooKeeper(dir)) {
+            withTls.start(with(SecuredZooKeeper.serverTls(TestCertificates.broker()), serverLogins(PASSWORD)));
+            try (CuratorFramework client = withTls.client(keys)) {
+                String registration = client.create().creatingParentsIfNeeded().forPath("/brokers/ids/2");
+                client.setACL()
+                        .withACL(Arrays.asList(
+                                new ACL(Perms.ALL, new Id("sasl", "kafka")),
+                                new ACL(Perms.ALL, new Id("x509", "CN=host2"))))
+                        .forPath(registration);
+
+                connect(with(keys, Map.of(ZkSecurity.SET_ACL, "true", "zookeeper.connect", withTls.connect())));
+
+                assertThat(acls(client, "/brokers").get("/brokers"))
+                        .contains(SECRET, "x509:")
+                        .doesNotContain(OPEN);
+            }
+        }
+    }
+
+    @Test
+    void aRepairThatFailsDoesNotStopTheStart() throws Exception {
+        createOpenCluster();
+        anonymous.setData().forPath(ORDERS, new byte[] {'?'});
+
+        try (LogLines log = new LogLines()) {
+            connect(SECURE);
+
+            assertThat(log.containing("Cannot check and protect"))
+                    .singleElement()
+                    .asString()
+                    .contains("orders");
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.regent.controller.zk.registry.ClusterSearch;
 import io.regent.controller.zk.registry.ClusterSession;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.controller.zk.registry.OwnZnodes;
+import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.config.ZkConfigs;
 import org.slf4j.Logger;
@@ -55,7 +56,8 @@ public record ClusterConnection(
                 throw new StartupException(ledByKRaft(controller));
             });
             if (configured.security().setsAcls()) {
-                OwnZnodes.secure(settings);
+                OwnZnodes.secure(
+                        settings, config.hasBrokerRole() ? OptionalInt.of(config.brokerId()) : OptionalInt.empty());
             }
             StartupCalls.await(found.createRoots());
             String clusterId =

@@ -6,6 +6,7 @@ import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.ACL;
@@ -31,14 +32,15 @@ public final class OwnZnodes {
     /**
      * Secures the znodes, and then Kafka's by {@link KafkaZnodeRepair}. Blocks.
      *
+     * @param brokerId the configured {@code broker.id}; empty on a controller-only node
      * @throws IllegalStateException if one belongs to another identity
      * @throws ZkUnreachableException when ZooKeeper does not respond in time
      */
-    public static void secure(ZkSettings settings) {
+    public static void secure(ZkSettings settings, OptionalInt brokerId) {
         AclSession.call(settings, session -> {
             try {
                 new OwnZnodes(session).secureAll();
-                new KafkaZnodeRepair(session).run(session.aclOf(ROOT));
+                new KafkaZnodeRepair(session, brokerId).run(session.aclOf(ROOT));
                 return null;
             } catch (KeeperException.NoAuthException | KeeperException.NoChildrenForEphemeralsException e) {
                 throw new IllegalStateException(ZkSecurity.SET_ACL + "=true, but the znode " + e.getPath()

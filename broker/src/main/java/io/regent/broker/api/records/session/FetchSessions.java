@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -36,6 +37,11 @@ public final class FetchSessions implements AutoCloseable {
 
     private static final int SHARE_OF_HEAP = 8;
 
+    /** This exceeds the reads that the default numbers of threads can have stalled. While all closers are busy, ended sessions wait for one. */
+    static final int MAX_CLOSERS = 32;
+
+    private static final int CLOSER_IDLE_SECONDS = 30;
+
     private static final String EVICTIONS_METRIC = "IncrementalFetchSessionEvictionsPerSec";
     private static final String SESSIONS_METRIC = "NumIncrementalFetchSessions";
     private static final String PARTITIONS_METRIC = "NumIncrementalFetchPartitionsCached";
@@ -58,7 +64,14 @@ public final class FetchSessions implements AutoCloseable {
                 maxSessions,
                 Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP,
                 time,
-                Executors.newCachedThreadPool(ThreadUtils.createThreadFactory("fetch-session-closer-%d", true)));
+                new ThreadPoolExecutor(
+                        0,
+                        MAX_CLOSERS,
+                        CLOSER_IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        ThreadUtils.createThreadFactory("fetch-session-closer-%d", true),
+                        new ThreadPoolExecutor.DiscardPolicy()));
     }
 
     FetchSessions(int maxSessions, long maxBytes, Time time, ExecutorService closers) {
@@ -156,7 +169,7 @@ public final class FetchSessions implements AutoCloseable {
     }
 
     private void closeEnded() {
-        if (!ended.isEmpty() && !closers.isShutdown()) {
+        if (!ended.isEmpty()) {
             closers.execute(this::drainEnded);
         }
     }

@@ -339,6 +339,45 @@ class FetchSessionsTest {
         }
     }
 
+    @Test
+    void stalledSessionsTakeALimitedNumberOfThreadsAndAreAllClosedAfterwards() {
+        try (FetchSessions real = new FetchSessions(2, time)) {
+            whileEndedSessionsStall(
+                    real,
+                    2 * FetchSessions.MAX_CLOSERS,
+                    () -> await().until(() -> {
+                        // The periodic call wakes a closer that became idle just after the last request.
+                        real.suspendUnused();
+                        return stalledClosers() == FetchSessions.MAX_CLOSERS;
+                    }));
+
+            await().until(() -> subscribers().getFirst() == 0);
+        }
+    }
+
+    private static long stalledClosers() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("fetch-session-closer")
+                        && thread.getState() == Thread.State.BLOCKED)
+                .count();
+    }
+
+    private void whileEndedSessionsStall(FetchSessions real, int count, Runnable check) {
+        if (count == 0) {
+            check.run();
+            return;
+        }
+        SessionOwner owner = new SessionOwner(KafkaPrincipal.ANONYMOUS, false);
+        var opened = (FetchContext.Accepted)
+                real.context(request(FetchMetadata.INVALID_SESSION_ID, 0, false, 0), owner, broker.replicas.fetches());
+        opened.partitions().read(PARAMS, TestFetches.ALL);
+        int id = opened.respond(PARAMS).sessionId();
+        synchronized (opened.partitions()) {
+            real.context(request(id, 0, false, 1), owner, broker.replicas.fetches());
+            whileEndedSessionsStall(real, count - 1, check);
+        }
+    }
+
     private void announce(String topic) {
         broker.announce(
                 List.of(new Node(1, "127.0.0.1", 1)),

@@ -37,6 +37,15 @@ public final class LogSlice extends AbstractRecords {
         int write(LogSlice slice, int skipped, int length) throws IOException;
     }
 
+    /** The records of a slice are gone. That is an ordinary result of a change of leaders, and no failure of the disk. */
+    public static final class TruncatedException extends EOFException {
+        private static final long serialVersionUID = 1;
+
+        private TruncatedException(String message) {
+            super(message);
+        }
+    }
+
     private final SegmentStore store;
     private final int truncations;
     private final LogSegment segment;
@@ -70,7 +79,7 @@ public final class LogSlice extends AbstractRecords {
     }
 
     private EOFException truncated() {
-        return new EOFException("The log of " + store.topicPartition() + " was truncated after it was read");
+        return new TruncatedException("The log of " + store.topicPartition() + " was truncated after it was read");
     }
 
     /** As {@link #copy}, but never reads the file. False if the bytes are not in memory; the target's content is arbitrary then. */

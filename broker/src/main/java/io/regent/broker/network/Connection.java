@@ -482,7 +482,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
         } catch (Throwable e) {
             // Catches Errors too: otherwise the connection would hang forever.
-            LOG.warn("Closing connection {}: its response cannot be sent", decoder.connectionId(), e);
+            EncodedResponse.logFailure(decoder.connectionId(), e);
             closeAfterFlush();
             return;
         }

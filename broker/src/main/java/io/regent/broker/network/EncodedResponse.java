@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import com.google.common.base.Throwables;
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.network.login.SecuritySettings;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.ResponseHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A response as it is sent. The thread that has the response encodes it: that keeps the work off the event loop, and frees the
@@ -26,6 +29,8 @@ import org.apache.kafka.common.requests.ResponseHeader;
  * @param heldBytes about how much memory it takes while the peer does not read; records in files take none
  */
 record EncodedResponse(Send send, Map<Errors, Integer> errorCounts, long heldBytes) {
+    private static final Logger LOG = LoggerFactory.getLogger(EncodedResponse.class);
+
     /** The objects that stand for one partition's records in a file: the slice, its send, and that of the bytes before it. */
     private static final int SLICE_BYTES = 300;
 
@@ -33,6 +38,15 @@ record EncodedResponse(Send send, Map<Errors, Integer> errorCounts, long heldByt
         return response instanceof FetchResponse fetched
                 ? ofFetch(request, fetched)
                 : inOneArray(request, response, response.errorCounts());
+    }
+
+    /** Logs why a response cannot be encoded or written. Only an unexpected cause gets a stack trace. */
+    static void logFailure(String recipient, Throwable failure) {
+        if (Throwables.getRootCause(failure) instanceof LogSlice.TruncatedException truncated) {
+            LOG.info("Cannot send a response to {}; closing the connection. {}", recipient, truncated.getMessage());
+        } else {
+            LOG.warn("Cannot send a response to {}; closing the connection", recipient, failure);
+        }
     }
 
     /** A few records are copied at once. More stay in their logs until the socket takes them; this thread only waits for the disk. */

@@ -132,7 +132,7 @@ final class Exchange implements Request.Responder {
             encoded = EncodedResponse.of(context, responseBody);
         } catch (Throwable e) {
             // Catches Errors too: otherwise the connection would hang forever.
-            LOG.warn("Cannot encode the response to {}; closing the connection", request, e);
+            EncodedResponse.logFailure(request.toString(), e);
             disconnect("its response cannot be sent");
             return;
         }

@@ -222,14 +222,20 @@ class ResponseTest {
     }
 
     @Test
-    void recordsThatWereTruncatedMeanwhileCloseTheConnectionInsteadOfSendingOthers() throws IOException {
+    void recordsThatWereTruncatedMeanwhileCloseTheConnectionWithoutAWarning() throws IOException {
         try (TestSegment file = segment("log", 10, 1000)) {
             LogSlice slice = file.all();
             file.log().truncateTo(1);
             try (TestServer server = TestServer.start(request -> request.reply(response(slice)));
-                    TestClient client = server.connect()) {
+                    TestClient client = server.connect();
+                    LogLines log = new LogLines()) {
                 client.send(fetch(FETCH_VERSION), 1);
                 assertThat(client.isClosedByServer()).isTrue();
+                assertThat(log.containing("was truncated after"))
+                        .singleElement()
+                        .asString()
+                        .startsWith("INFO")
+                        .hasLineCount(1);
             }
         }
     }

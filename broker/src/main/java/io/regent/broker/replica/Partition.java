@@ -31,11 +31,19 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 /**
  * This broker's replica of one partition: its role, its leader epoch and its log.
  *
- * <p>Any thread may call it. Changes of role take its write lock; appends and truncations take the read lock and
- * check the leader epoch under it, so that nothing of an earlier epoch can touch the log after a change. Requests that
- * wait are completed outside the lock. It never talks to the network.
+ * <p>Any thread may call it. It never talks to the network, and completes waiting requests outside its locks. A thread that needs several
+ * locks takes them in this order, and the log's own lock last:
  *
- * <p>Reads do not hold that lock, so that a reader of a stalled disk delays no request of the controller: see {@link #read}.
+ * <ol>
+ *   <li>{@link #fetcherFence} is held by a fetcher for each step, so that a follower has one writer even within a leader epoch.
+ *   <li>{@link #files} keeps the log open. Reads share it; replacing or removing the log takes it exclusively.
+ *   <li>{@link #lock} guards the role and the ISR, whose changes take it exclusively. Appends and truncations share it and check the role
+ *       under it, so that nothing of an earlier epoch can touch the log after a change.
+ * </ol>
+ *
+ * <p>A {@linkplain #read read} does not take the third lock, so that a reader of a stalled disk delays no change of the role. Instead it
+ * compares {@link #changes} before and after its work. That counter rises before and after each change of the role or the log, so it is odd
+ * during one. If it has moved, the read runs again under the third lock. That keeps the log open too, since replacing it takes both locks.
  */
 public final class Partition {
     private static final int NO_LEADER = -1;
@@ -44,11 +52,7 @@ public final class Partition {
     private final TopicPartition topicPartition;
     private final PartitionContext context;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
-
-    /** Keeps the log's files open during a read. Replacing or removing the log takes the write lock. It is acquired before {@link #lock}. */
     private final ReentrantReadWriteLock files = new ReentrantReadWriteLock();
-
-    /** Rises before and after each change of the role or the log, so it is odd during one. */
     private final AtomicInteger changes = new AtomicInteger();
 
     private final IsrProposals isrChanges;
@@ -78,7 +82,6 @@ public final class Partition {
         return log;
     }
 
-    /** A fetcher takes the lock of the fence before that of the partition. */
     public FetcherFence fetcherFence() {
         return fetcherFence;
     }

@@ -19,9 +19,15 @@ import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.security.TestCertificates;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Security;
+import java.security.URIParameter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +36,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
 import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -47,12 +55,15 @@ import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
 import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramSaslServerProvider;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -315,6 +326,41 @@ class SaslLoginTest {
             assertThat(log.containing("SCRAM-SHA-1, which is unknown")).hasSize(1);
             assertThat(server.requestOf(login("PLAIN", "alice", PASSWORD)).context().principal)
                     .hasToString("User:alice");
+        }
+    }
+
+    @Test
+    void eachListenerMayHaveOnlyOneOfTheModulesInTheJaasFile(@TempDir Path dir) throws Exception {
+        Path file = Files.writeString(
+                dir.resolve("jaas.conf"),
+                "internal.KafkaServer {" + PlainLoginModule.class.getName() + " required user_alice=secret;};"
+                        + "external.KafkaServer {" + ScramLoginModule.class.getName() + " required;};");
+        Map<String, String> keys = Map.of(
+                "listeners", "INTERNAL://127.0.0.1:0,EXTERNAL://127.0.0.1:0",
+                "listener.security.protocol.map", "INTERNAL:SASL_PLAINTEXT,EXTERNAL:SASL_PLAINTEXT",
+                "inter.broker.listener.name", "INTERNAL",
+                "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-512",
+                "sasl.mechanism.inter.broker.protocol", "PLAIN");
+        Configuration before = Configuration.getConfiguration();
+        Configuration.setConfiguration(Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri())));
+        // In a new JVM, nothing has registered SCRAM when the first listener opens.
+        Arrays.stream(Security.getProviders())
+                .filter(ScramSaslServerProvider.class::isInstance)
+                .forEach(provider -> Security.removeProvider(provider.getName()));
+        try (LogLines log = new LogLines();
+                RequestServer server = new RequestServer(TestServer.config(keys))) {
+            server.authenticateWith(RequestServer.newCredentials());
+            server.bind();
+            server.serve(request -> {});
+
+            assertThat(log.containing("which is unknown")).isEmpty();
+            Map<String, String> client = new HashMap<>(login("PLAIN", "alice", "secret"));
+            client.put("security.protocol", SASL_PLAINTEXT.name);
+            new JavaClient(new InetSocketAddress("localhost", server.boundPort(new ListenerName("INTERNAL"))), client)
+                    .close();
+        } finally {
+            ScramSaslServerProvider.initialize();
+            Configuration.setConfiguration(before);
         }
     }
 

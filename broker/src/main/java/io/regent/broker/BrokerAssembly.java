@@ -33,7 +33,7 @@ import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PluginClasses;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.ReplicaOffsetsTopic;
-import io.regent.broker.healing.HealingSettings;
+import io.regent.controller.healing.HealingSettings;
 import io.regent.broker.lifecycle.Faults;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.lifecycle.SimulatedFaults;
@@ -598,7 +598,7 @@ final class BrokerAssembly {
 
     private void startHealing(Member self, LocalControllerNode controller) {
         if (config.hasControllerRole()) {
-            parts.keep("healing", controller.healer(HealingSettings.of(config), self.cluster()))
+            parts.keep("healing", controller.healer(Healer.settingsOf(config), self.cluster()))
                     .start();
         }
     }

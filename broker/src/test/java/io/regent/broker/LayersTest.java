@@ -56,7 +56,6 @@ class LayersTest {
                         "io.regent.broker.api.txn",
                         "io.regent.broker.api.security",
                         "io.regent.broker.api",
-                        "io.regent.broker.healing",
                         "io.regent.broker.cluster",
                         "io.regent.broker.lifecycle",
                         "io.regent.broker")

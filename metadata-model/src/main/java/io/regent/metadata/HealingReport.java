@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param enabled whether the controller that wrote it heals, or only reports
  * @param controllerEpoch the term in which it was written
  * @param checkedMs when it was written
- * @param dead the brokers that have replicas and are not live, by id
+ * @param dead the brokers that have offline replicas, and the dead ones that the plan waits for, by id
  * @param estimate empty if there is nothing to plan, or it is not planned yet
  */
 public record HealingReport(
@@ -58,11 +58,17 @@ public record HealingReport(
      * @param sinceMs when a controller first found it dead
      * @param delayFromMs from when its delay counts
      * @param dueMs when its delay ends
-     * @param replicas how many are assigned to it
+     * @param replicas how many of its replicas are offline
+     * @param isDirectory whether the broker is live, and only a log directory has failed
      */
-    public record DeadBroker(long epoch, long sinceMs, long delayFromMs, long dueMs, int replicas, Verdict verdict) {
+    public record DeadBroker(long epoch, long sinceMs, long delayFromMs, long dueMs, int replicas, Verdict verdict, boolean isDirectory) {
+        /** A broker that is dead as a whole. */
+        public DeadBroker(long epoch, long sinceMs, long delayFromMs, long dueMs, int replicas, Verdict verdict) {
+            this(epoch, sinceMs, delayFromMs, dueMs, replicas, verdict, false);
+        }
+
         public DeadBroker with(Verdict next) {
-            return new DeadBroker(epoch, sinceMs, delayFromMs, dueMs, replicas, next);
+            return new DeadBroker(epoch, sinceMs, delayFromMs, dueMs, replicas, next, isDirectory);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.regent.metadata;
 
+import java.util.Set;
+import java.util.Optional;
+import com.google.common.collect.Sets;
 import java.util.Collections;
 import java.util.OptionalLong;
 import java.util.SortedSet;
@@ -14,6 +17,8 @@ import java.util.TreeSet;
  * @param emptied the brokers that should have no replica afterwards
  * @param bytesPerSecond the most that each broker sends, and receives, for the plan; empty for no limit
  * @param movesPerBroker the most copies that each broker sends, and receives, at a time
+ * @param accepted the protections that an operator has overridden
+ * @param continues the operator's plan whose remaining moves this healing plan has taken over
  */
 public record PlanHead(
         String id,
@@ -23,7 +28,7 @@ public record PlanHead(
         SortedSet<Integer> emptied,
         Command command,
         OptionalLong bytesPerSecond,
-        int movesPerBroker) {
+        int movesPerBroker, Set<Risk> accepted, Optional<String> continues) {
 
     /** Enough to use the rate while some moves begin or end; more would only delay each of them. */
     public static final int DEFAULT_MOVES_PER_BROKER = 5;
@@ -44,15 +49,44 @@ public record PlanHead(
         CANCEL
     }
 
+    /** What may happen when a protection is overridden. */
+    public enum Risk {
+        REFUSED_WRITES("partitions may have fewer replicas in sync than min.insync.replicas, and refuse acks=all"),
+        OVERLOAD("copies begin while ISRs shrink, and may overload the brokers"),
+        FULL_DISKS("copies may fill a disk, which takes its replicas offline");
+
+        private final String consequence;
+
+        Risk(String consequence) {
+            this.consequence = consequence;
+        }
+
+        /** A clause for messages. */
+        public String consequence() {
+            return consequence;
+        }
+    }
+
     public PlanHead {
+        accepted = Sets.immutableEnumSet(accepted);
         emptied = Collections.unmodifiableSortedSet(new TreeSet<>(emptied));
     }
 
+    /** A plan with all protections, which continues no other. */
+    public PlanHead(String id, Origin origin, long createdMs, int moveCount, SortedSet<Integer> emptied, Command command, OptionalLong bytesPerSecond, int movesPerBroker) {
+        this(id, origin, createdMs, moveCount, emptied, command, bytesPerSecond, movesPerBroker, Set.of(), Optional.empty());
+    }
+
+    public PlanHead withAccepted(Set<Risk> next) {
+        return new PlanHead(id, origin, createdMs, moveCount, emptied, command, bytesPerSecond, movesPerBroker, next, continues);
+    }
+
+    /** Risks that were accepted for the moves are not accepted for reverting them, so a cancellation clears them. */
     public PlanHead withCommand(Command next) {
-        return new PlanHead(id, origin, createdMs, moveCount, emptied, next, bytesPerSecond, movesPerBroker);
+        return new PlanHead(id, origin, createdMs, moveCount, emptied, next, bytesPerSecond, movesPerBroker, next == Command.CANCEL ? Set.of() : accepted, continues);
     }
 
     public PlanHead withRate(OptionalLong next) {
-        return new PlanHead(id, origin, createdMs, moveCount, emptied, command, next, movesPerBroker);
+        return new PlanHead(id, origin, createdMs, moveCount, emptied, command, next, movesPerBroker, accepted, continues);
     }
 }

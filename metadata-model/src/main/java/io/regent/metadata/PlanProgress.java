@@ -1,5 +1,7 @@
 package io.regent.metadata;
 
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -31,6 +33,15 @@ public record PlanProgress(
     /** This progress if it belongs to the plan; otherwise the plan has not begun. */
     public PlanProgress of(PlanHead head) {
         return head.id().equals(planId) ? this : atStartOf(head.id());
+    }
+
+    /** The moves that are neither done nor skipped; of a cancelled plan, only those that still run. */
+    public List<Move> unsettled(PlanHead head, List<Move> moves) {
+        PlanProgress own = of(head);
+        return IntStream.range(0, moves.size())
+                .filter(index -> head.command() == PlanHead.Command.CANCEL ? own.started.contains(index) : !own.settled.get(index))
+                .mapToObj(moves::get)
+                .toList();
     }
 
     public boolean hasEnded(PlanHead head) {

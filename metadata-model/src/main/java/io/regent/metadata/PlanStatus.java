@@ -1,5 +1,8 @@
 package io.regent.metadata;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,6 +16,8 @@ import java.util.OptionalLong;
  * @param running up to {@link #MAX_LISTED} of the {@code runningCount} moves in progress, those that do not advance first
  * @param waiting why the other moves have not begun, the most frequent reason first
  * @param notes sentences about the plan as a whole
+ * @param isStuck whether the plan is not paused, and none of its remaining moves advances. Another plan may then replace it
+ * @param awaited the dead brokers in the targets of the remaining moves
  */
 public record PlanStatus(
         Phase phase,
@@ -23,7 +28,7 @@ public record PlanStatus(
         List<Running> running,
         List<Waiting> waiting,
         Transfer transfer,
-        List<String> notes) {
+        List<String> notes, boolean isStuck, SortedSet<Integer> awaited) {
 
     /** Keeps the znode small, since it is written several times a second. */
     public static final int MAX_LISTED = 100;
@@ -69,7 +74,7 @@ public record PlanStatus(
      * @param bytesDone the same with the running moves
      * @param bytesTotal without the skipped moves
      * @param bytesPerSecond measured over the last seconds, for all brokers together
-     * @param secondsLeft empty if it cannot be estimated
+     * @param secondsLeft empty if it cannot be estimated, or if a move cannot end as things are
      */
     public record Transfer(
             long bytesSettled, long bytesDone, long bytesTotal, long bytesPerSecond, OptionalLong secondsLeft) {
@@ -81,6 +86,12 @@ public record PlanStatus(
         running = List.copyOf(running);
         waiting = List.copyOf(waiting);
         notes = List.copyOf(notes);
+        awaited = Collections.unmodifiableSortedSet(new TreeSet<>(awaited));
+    }
+
+    /** The status of a plan that is not stuck, and waits for no dead broker. */
+    public PlanStatus(Phase phase, int done, int skipped, List<Skipped> firstSkipped, int runningCount, List<Running> running, List<Waiting> waiting, Transfer transfer, List<String> notes) {
+        this(phase, done, skipped, firstSkipped, runningCount, running, waiting, transfer, notes, false, new TreeSet<>());
     }
 
     /** The moves that have not begun; of a cancelled plan, those that were not made. */

@@ -1,5 +1,6 @@
 package io.regent.controller;
 
+import io.regent.metadata.Replicas;
 import io.regent.controller.event.PlanReadings;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.ClusterImage;
@@ -82,20 +83,34 @@ final class MoveSlots {
                 || throttledTopics.contains(move.partition().topic());
     }
 
-    /** Why a move that is ready must wait. One that replaces a dead replica does not wait for ISRs, since it makes the cluster safer. */
+    /** Why a move that is ready must wait. */
     Optional<String> obstacle(Move move) {
-        if (!hasTurn(move)) {
-            return Optional.of(WAITS_FOR_TURN);
+        return hasTurn(move) ? overload(move).or(() -> fullDisk(move)) : Optional.of(WAITS_FOR_TURN);
+    }
+
+    /** A move that replaces a sick replica makes the cluster safer, and a broker that is being emptied says nothing about the others. */
+    private Optional<String> overload(Move move) {
+        Replicas isr = now.state(move.partition()).isr();
+        if (readings.lagging().isEmpty() || head.accepted().contains(PlanHead.Risk.OVERLOAD)
+                || move.removed().stream().anyMatch(id -> !isr.contains(id) || readings.lagging().containsKey(id))) {
+            return Optional.empty();
         }
-        if (readings.shrunk().isPresent() && move.removed().stream().allMatch(now::isLive)) {
-            return Optional.of("it is held back while ISRs shrink, last that of "
-                    + readings.shrunk().get());
+        return readings.lagging().entrySet().stream()
+                .filter(lagging -> !head.emptied().contains(lagging.getKey()))
+                .findFirst()
+                .map(lagging -> "it is held back while ISRs shrink: broker " + lagging.getKey() + " fell behind in " + lagging.getValue()
+                        + " (resume --accept overload overrides this)");
+    }
+
+    private Optional<String> fullDisk(Move move) {
+        if (head.accepted().contains(PlanHead.Risk.FULL_DISKS)) {
+            return Optional.empty();
         }
-        return move.added().stream()
+        return move.added().without(now.assignment(move.partition()).replicas()).stream()
                 .filter(id -> readings.bytesOf(move)
                         > Math.max(0, readings.roomBytes(id) - reservedBytes.getOrDefault(id, 0L)))
                 .mapToObj(id -> "it would leave less than " + BrokerDisks.RESERVE_PERCENT + " % of a disk of broker "
-                        + id + " free")
+                        + id + " free (resume --accept full-disks overrides this)")
                 .findFirst();
     }
 
@@ -104,11 +119,11 @@ final class MoveSlots {
         take(move);
     }
 
-    /** A replica that is in sync or on a dead broker copies nothing, so a move that is stuck does not block others. */
+    /** A replica that is in sync, offline or without a leader copies nothing, so a move that is stuck does not block others. */
     void take(Move move) {
         active++;
         PartitionState state = now.state(move.partition());
-        move.added().without(state.isr()).stream().filter(now::isLive).forEach(id -> {
+        move.added().without(state.isr()).stream().filter(id -> state.hasLeader() && now.isReplicaOnline(id, move.partition())).forEach(id -> {
             sending.merge(state.leader(), 1, Integer::sum);
             receiving.merge(id, 1, Integer::sum);
             if (isLarge(move)) {

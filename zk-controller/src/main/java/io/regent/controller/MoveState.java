@@ -1,5 +1,7 @@
 package io.regent.controller;
 
+import java.util.Set;
+import io.regent.metadata.PlanHead.Risk;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Move;
@@ -28,6 +30,11 @@ public sealed interface MoveState {
     record Ready() implements MoveState {}
 
     static MoveState of(Move move, ClusterImage image) {
+        return of(move, image, Set.of());
+    }
+
+    /** A move from the origin of a {@linkplain #isStuck stuck} reassignment gives it a new target. The copies in that target are kept. */
+    static MoveState of(Move move, ClusterImage image, Set<Risk> accepted) {
         PartitionId partition = move.partition();
         Optional<TopicImage> topic = image.topic(partition.topic());
         if (isUnreadable(partition, image)) {
@@ -47,14 +54,36 @@ public sealed interface MoveState {
         if (assignment.target().equals(move.to())) {
             return assignment.isReassigning() ? new Running(obstacle(move, image)) : arrived(assignment);
         }
-        if (assignment.isReassigning()) {
-            return new Skipped("another client is reassigning it to " + assignment.target());
+        if (assignment.isReassigning() && !(isStuck(partition, image) && assignment.origin().hasSameIds(move.from()))) {
+            return takenByOther(assignment);
         }
-        Replicas replicas = assignment.replicas();
+        Replicas replicas = assignment.origin();
         if (!replicas.hasSameIds(move.from()) && !replicas.hasSameIds(move.to())) {
             return new Skipped("its replicas are now " + replicas + ", not " + move.from());
         }
-        return beforeStart(move, replicas, image);
+        Optional<String> unsafe = accepted.contains(Risk.REFUSED_WRITES) ? Optional.empty() : whyUnsafe(move, assignment, image);
+        return unsafe.<MoveState>map(Skipped::new).orElseGet(() -> beforeStart(move, assignment, image));
+    }
+
+    static Skipped takenByOther(Assignment assignment) {
+        return new Skipped("another client is reassigning it to " + assignment.target());
+    }
+
+    /** Whether the partition has a reassignment that cannot end, because a replica of its target is offline. */
+    static boolean isStuck(PartitionId partition, ClusterImage image) {
+        Assignment assignment = image.assignment(partition);
+        return assignment.isReassigning() && !assignment.target().stream().allMatch(id -> image.isReplicaOnline(id, partition));
+    }
+
+    /** Why a running reassignment must not get this target: an added replica that is in sync may be what keeps the partition writable. */
+    static Optional<String> dropsNeededCopy(PartitionId partition, Replicas target, ClusterImage image) {
+        Assignment assignment = image.assignment(partition);
+        Replicas isr = image.state(partition).isr();
+        int left = isr.without(assignment.adding().without(target)).size();
+        int minIsr = Math.min(assignment.origin().size(), MinIsr.highest(assignment.replicas(), partition.topic(), image));
+        return left < isr.size() && left < minIsr
+                ? Optional.of("it would leave fewer replicas in sync (" + left + ") than min.insync.replicas (" + minIsr + ")")
+                : Optional.empty();
     }
 
     /** Whether the znode of the topic or of the state cannot be parsed, so that the image does not show where a move stands. */
@@ -67,16 +96,17 @@ public sealed interface MoveState {
         return assignment.stopping().isEmpty() ? new Done() : new Running(Optional.empty());
     }
 
-    private static MoveState beforeStart(Move move, Replicas replicas, ClusterImage image) {
-        if (replicas.hasSameIds(move.to())) {
+    private static Optional<String> whyUnsafe(Move move, Assignment assignment, ClusterImage image) {
+        int minIsr = MinIsr.highest(assignment.replicas().union(move.to()), move.partition().topic(), image);
+        return violatesMinIsr(assignment.origin(), move.to(), minIsr)
+                .or(() -> assignment.isReassigning() ? dropsNeededCopy(move.partition(), move.to(), image) : Optional.empty());
+    }
+
+    private static MoveState beforeStart(Move move, Assignment assignment, ClusterImage image) {
+        if (assignment.origin().hasSameIds(move.to())) {
             return new Ready();
         }
-        int minIsr = MinIsr.highest(replicas.union(move.to()), move.partition().topic(), image);
-        Optional<String> unsafe = violatesMinIsr(replicas, move.to(), minIsr);
-        if (unsafe.isPresent()) {
-            return new Skipped(unsafe.get());
-        }
-        Replicas added = move.to().without(replicas);
+        Replicas added = move.to().without(assignment.replicas());
         Replicas lagging = move.to().without(image.state(move.partition()).isr());
         Optional<String> reason = added.stream()
                 .filter(image.marks()::isDrained)
@@ -87,7 +117,8 @@ public sealed interface MoveState {
                         .mapToObj(id -> "broker " + id + " is in maintenance")
                         .findFirst())
                 .or(() -> obstacle(move, image))
-                .or(() -> added.isEmpty() && !lagging.isEmpty()
+                .or(() -> RestartCheck.whyNotReassign(move.partition(), move.to(), image))
+.or(() -> assignment.origin().containsAll(move.to()) && !lagging.isEmpty()
                         ? Optional.of("the replica on broker " + lagging.get(0) + " is not in sync")
                         : Optional.empty());
         return reason.<MoveState>map(Blocked::new).orElseGet(Ready::new);
@@ -101,7 +132,7 @@ public sealed interface MoveState {
         }
         return from.size() < minIsr && !from.containsAll(to)
                 ? Optional.of("it has fewer replicas (" + from.size() + ") than min.insync.replicas (" + minIsr
-                        + "), so it would refuse acks=all during the copy; lower the topic's setting first")
+                        + "), so it would refuse acks=all during the copy; lower the topic's setting first with regent topic alter")
                 : Optional.empty();
     }
 

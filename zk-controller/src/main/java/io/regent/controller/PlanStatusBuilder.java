@@ -1,5 +1,9 @@
 package io.regent.controller;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.LinkedHashSet;
+import java.util.stream.Stream;
 import io.regent.controller.event.PlanReadings;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Move;
@@ -40,6 +44,14 @@ final class PlanStatusBuilder {
     private long bytesSettled;
     private long bytesCopied;
     private final List<Skipped> firstSkipped;
+    private final Set<String> notes;
+    private final SortedSet<Integer> awaited = new TreeSet<>();
+    private boolean hasUnsettled;
+    private boolean hasAdvanced;
+
+    /** Whether a move cannot end until the cluster changes. */
+    private boolean hasObstacle;
+
     private final List<Running> running = new ArrayList<>();
     private final Map<String, Waiting> waiting = new TreeMap<>();
 
@@ -54,6 +66,7 @@ final class PlanStatusBuilder {
         this.skipped = last.skipped();
         this.bytesSettled = last.transfer().bytesSettled();
         this.firstSkipped = new ArrayList<>(last.firstSkipped());
+ this.notes = new LinkedHashSet<>(last.notes());
     }
 
     /** @param wasCopied false if the partition had its planned replicas before the plan came to it */
@@ -69,7 +82,20 @@ final class PlanStatusBuilder {
         }
     }
 
+    /** The step has prepared or reverted a move. */
+    void advanced() {
+        hasAdvanced = true;
+    }
+
+    /** Adds a sentence that stays in the status. */
+    void note(String sentence) {
+        if (notes.size() < MAX_REASONS) {
+            notes.add(sentence);
+        }
+    }
+
     void running(Move move, Optional<String> obstacle) {
+        hasObstacle |= obstacle.isPresent();
         PartitionId partition = move.partition();
         long copied =
                 move.added().stream().mapToLong(id -> bytesCopied(move, id)).sum();
@@ -110,6 +136,7 @@ final class PlanStatusBuilder {
     }
 
     void waiting(Move example, String reason, int moves) {
+        hasObstacle |= !reason.equals(MoveSlots.WAITS_FOR_TURN);
         waiting.merge(
                 reason,
                 new Waiting(reason, moves, example.partition()),
@@ -118,9 +145,13 @@ final class PlanStatusBuilder {
 
     /** Called for each move that is neither done nor skipped, so it allocates nothing. */
     void unsettled(Move move) {
+        hasUnsettled = true;
         boolean copies = false;
         for (int i = 0; i < move.to().size(); i++) {
             int id = move.to().get(i);
+            if (!now.isLive(id) && !move.from().hasSameIds(move.to())) {
+                awaited.add(id);
+            }
             if (!move.from().contains(id)) {
                 copies = true;
                 bytesLeft.add(id, move.bytes());
@@ -146,8 +177,13 @@ final class PlanStatusBuilder {
                 .sorted(Comparator.comparingInt(Waiting::moves).reversed())
                 .limit(phase.hasEnded() ? 0 : MAX_REASONS)
                 .toList();
+        boolean isStuck = (phase == Phase.RUNNING || phase == Phase.CANCELLING) && hasUnsettled && !hasAdvanced && !isCopying();
         return new PlanStatus(
-                phase, done, skipped, firstSkipped, running.size(), listed, reasons, transfer(phase), notes(phase));
+                phase, done, skipped, firstSkipped, running.size(), listed, reasons, transfer(phase), notes(phase), isStuck, phase.hasEnded() ? new TreeSet<>() : awaited);
+    }
+
+    private boolean isCopying() {
+        return running.stream().anyMatch(move -> move.obstacle().isEmpty());
     }
 
     private Transfer transfer(Phase phase) {
@@ -155,14 +191,13 @@ final class PlanStatusBuilder {
                 bytesLeft.toMap().values().stream().mapToLong(Long::longValue).sum();
         long bytesDone = bytesSettled + bytesCopied;
         long rate = phase.hasEnded() ? 0 : readings.bytesPerSecond();
-        boolean advances = phase == Phase.RUNNING
-                && running.stream().anyMatch(move -> move.obstacle().isEmpty());
+        boolean canEnd = phase == Phase.RUNNING && isCopying() && !hasObstacle && awaited.isEmpty();
         return new Transfer(
                 bytesSettled,
                 bytesDone,
                 bytesDone + left,
                 rate,
-                advances ? secondsLeft(left, rate) : OptionalLong.empty());
+                canEnd ? secondsLeft(left, rate) : OptionalLong.empty());
     }
 
     /** By the measured rate; but the broker with most to receive is no faster than the limit, even when it is the only one left. */
@@ -177,10 +212,10 @@ final class PlanStatusBuilder {
     }
 
     private List<String> notes(Phase phase) {
-        return head.emptied().stream()
+        Stream<String> notEmptied = head.emptied().stream()
                 .filter(id -> phase == Phase.FINISHED && now.hostsAny(id))
                 .map(id -> "Broker " + id
-                        + " still has replicas, which the plan did not cover or skipped. Plan again to empty it.")
-                .toList();
+                        + " still has replicas, which the plan did not cover or skipped. Plan again to empty it.");
+ return Stream.concat(notes.stream(), notEmptied).toList();
     }
 }

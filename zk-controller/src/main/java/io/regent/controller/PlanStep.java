@@ -79,6 +79,9 @@ final class PlanStep {
                     pending.clear(index);
                     advance(index);
                 });
+        if (!now.operations().progress().planId().equals(head.id())) {
+            adoptReassignments(pending);
+        }
         if (head.command() == Command.RUN) {
             offerEndangeredFirst(pending);
         }
@@ -105,30 +108,60 @@ final class PlanStep {
         };
     }
 
-    /** Takes a move further that was prepared or had begun. */
+    /** The plan that this one has replaced may have left copies running. They are taken over at once, so that they stay throttled. */
+    private void adoptReassignments(BitSet pending) {
+        int[] running = pending.stream().filter(this::isReassigning).limit(MoveSlots.MAX_ACTIVE).toArray();
+        for (int index : running) {
+            pending.clear(index);
+            advance(index);
+        }
+    }
+
+    private boolean isReassigning(int index) {
+        return now.assignment(moves.get(index).partition()).isReassigning();
+    }
+
+    /** Takes a move further that was prepared, had begun, or is adopted. */
     private void advance(int index) {
         Move move = moves.get(index);
-        MoveState state = MoveState.of(move, now);
+        MoveState state = MoveState.of(move, now, head.accepted());
         Assignment assignment = now.assignment(move.partition());
-        boolean isUndone = last.started().contains(index)
-                && assignment.replicas().hasSameIds(move.from())
-                && !assignment.target().equals(move.to());
+        boolean isCancelled = head.command() == Command.CANCEL;
+        boolean isDiverted = !isCancelled && last.started().contains(index) && !assignment.target().equals(move.to());
+        boolean awaitsNewTarget = assignment.isReassigning() && (state instanceof MoveState.Ready || state instanceof MoveState.Blocked);
         if (state instanceof MoveState.Blocked(String reason) && MoveState.isUnreadable(move.partition(), now)) {
             hold(index, reason);
-        } else if (isUndone && head.command() != Command.CANCEL) {
+        } else if (isDiverted && assignment.replicas().hasSameIds(move.from())) {
             handle(index, new MoveState.Skipped("another client has cancelled it"));
+        } else if (isDiverted && awaitsNewTarget) {
+            handle(index, MoveState.takenByOther(assignment));
+        } else if (isCancelled && assignment.isReassigning() && (awaitsNewTarget || state instanceof MoveState.Running)) {
+            cancel(index);
         } else if (!(state instanceof MoveState.Ready)) {
             handle(index, state);
         } else if (head.command() == Command.RUN) {
             // The previous term may have removed the move's throttle, and ended before it could store its progress.
-            Runnable next = number == 0 ? () -> prepare(index) : () -> begin(index);
-            slots.obstacle(move).ifPresentOrElse(reason -> report.waiting(move, reason), next);
+            boolean isThrottled = number > 0 && last.prepared().contains(index);
+            Runnable next = isThrottled ? () -> begin(index) : () -> prepare(index);
+            slots.obstacle(move).ifPresentOrElse(reason -> postpone(index, reason), next);
+        } else if (awaitsNewTarget) {
+            postpone(index, MoveSlots.WAITS_FOR_TURN);
         }
     }
 
-    /** Brokers may be copying, so the move keeps its throttle, and the plan does not end, until the znode is repaired. */
+    /** A stuck reassignment may still be copying, so a move that is to give it a new target keeps its throttle while it waits. */
+    private void postpone(int index, String reason) {
+        if (isReassigning(index) && prepared.size() < MoveSlots.MAX_ACTIVE) {
+            prepared.add(index);
+        }
+        report.waiting(moves.get(index), reason);
+    }
+
+    /** Brokers may be copying, so the move keeps its throttle until the znode is repaired, or a cancellation is forced. */
     private void hold(int index, String reason) {
-        if (last.started().contains(index)) {
+        if (head.command() == Command.CANCEL && head.accepted().contains(PlanHead.Risk.REFUSED_WRITES)) {
+            report.note(moves.get(index).partition() + " is left as it is, because " + reason + ".");
+        } else if (last.started().contains(index)) {
             keepRunning(index, Optional.of(reason));
         } else {
             prepared.add(index);
@@ -196,7 +229,7 @@ final class PlanStep {
             report.waiting(move, MoveSlots.WAITS_FOR_TURN);
             return;
         }
-        MoveState state = MoveState.of(move, now);
+        MoveState state = MoveState.of(move, now, head.accepted());
         if (!(state instanceof MoveState.Ready)) {
             handle(index, state);
         } else if (copies) {
@@ -221,10 +254,8 @@ final class PlanStep {
                 builder.warnOfPartition("plan " + head.id() + " skips the move of " + move.partition() + " to "
                         + move.to() + ": " + reason);
             }
-            case MoveState.Running running
-            when head.command() == Command.CANCEL && reassigner.isCancellable(move.partition()) -> revert(index);
             case MoveState.Running(Optional<String> obstacle) -> keepRunning(index, obstacle);
-            case MoveState.Blocked(String reason) -> report.waiting(move, reason);
+            case MoveState.Blocked(String reason) -> postpone(index, reason);
             case MoveState.Ready ready ->
                 throw new IllegalArgumentException("the caller decides whether a ready move begins");
         }
@@ -233,6 +264,7 @@ final class PlanStep {
     private void prepare(int index) {
         prepared.add(index);
         slots.prepare(moves.get(index));
+ report.advanced();
         report.waiting(moves.get(index), MoveSlots.WAITS_FOR_TURN);
     }
 
@@ -242,7 +274,7 @@ final class PlanStep {
         if (outcome.isOk()) {
             keepRunning(index, Optional.empty());
         } else {
-            report.waiting(move, outcome.message());
+            postpone(index, outcome.message());
         }
     }
 
@@ -252,30 +284,15 @@ final class PlanStep {
         report.running(moves.get(index), obstacle);
     }
 
-    private void revert(int index) {
-        PartitionId partition = moves.get(index).partition();
-        Optional<String> obstacle = whyNotRevert(partition)
-                .or(() -> Optional.of(reassigner.alter(partition, Optional.empty()))
-                        .filter(outcome -> !outcome.isOk())
-                        .map(Outcome::message));
-        if (obstacle.isPresent()) {
-            keepRunning(index, obstacle);
-        } else {
-            reverted.add(index);
+    private void cancel(int index) {
+        switch (new MoveCancellation(now, head, reassigner).cancel(moves.get(index).partition())) {
+            case MoveCancellation.Ended(Optional<String> note) -> {
+                note.ifPresent(report::note);
+                reverted.add(index);
+                report.advanced();
+            }
+            case MoveCancellation.Continues(Optional<String> obstacle) -> keepRunning(index, obstacle);
         }
-    }
-
-    /** A new replica that is in sync may be what keeps the partition writable. */
-    private Optional<String> whyNotRevert(PartitionId partition) {
-        Assignment assignment = now.assignment(partition);
-        Replicas isr = now.state(partition).isr();
-        int left = isr.without(assignment.adding()).size();
-        int minIsr =
-                Math.min(assignment.origin().size(), MinIsr.highest(assignment.replicas(), partition.topic(), now));
-        return left < isr.size() && left < minIsr
-                ? Optional.of("cancelling it would leave fewer replicas in sync (" + left
-                        + ") than min.insync.replicas (" + minIsr + ")")
-                : Optional.empty();
     }
 
     /** Elects one portion, and returns how many. */

@@ -55,6 +55,10 @@ final class Reassigner {
         if (!outcome.isOk() || next.equals(current)) {
             return outcome;
         }
+        Optional<String> unsafe = target.flatMap(replicas -> RestartCheck.whyNotReassign(partition, replicas, now));
+        if (unsafe.isPresent()) {
+            return invalid(partition + " cannot be reassigned, because " + unsafe.get() + ".");
+        }
         if (!fits(partition, next)) {
             return invalid("The znode of topic '" + partition.topic()
                     + "' would grow too large; reassign fewer of its partitions at once.");

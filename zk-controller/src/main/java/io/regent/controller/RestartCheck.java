@@ -1,5 +1,8 @@
 package io.regent.controller;
 
+import io.regent.metadata.Assignment;
+import java.util.Comparator;
+import java.util.stream.Stream;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
@@ -13,7 +16,7 @@ import java.util.stream.IntStream;
 
 /**
  * What would happen to partitions if some brokers stopped. Other brokers in maintenance count as stopped. A partition that these brokers do
- * not make worse is not listed. Pure.
+ * not make worse is not listed. A running reassignment may end or be cancelled at any time, so both outcomes count too. Pure.
  *
  * @param atRisk would go offline or below {@code min.insync.replicas}, which waiting or stopping fewer brokers can avoid; sorted
  * @param neverSafe have too few replicas for any restart, and lose no more than by the restart of one replica of a healthy partition; sorted
@@ -58,18 +61,44 @@ public record RestartCheck(List<Risk> atRisk, List<Risk> neverSafe) {
                 .toList();
     }
 
+    /** Why a reassignment to this target would make it unsafe to stop the brokers that are in maintenance. */
+    static Optional<String> whyNotReassign(PartitionId partition, Replicas target, ClusterImage image) {
+        Replicas marked = target.filter(image.marks()::isInMaintenance);
+        if (marked.isEmpty()) {
+            return Optional.empty();
+        }
+        int before = image.assignment(partition).origin().filter(id -> !image.marks().isInMaintenance(id)).size();
+        return target.size() - marked.size() < Math.min(before, minIsr(partition, target, image))
+                ? Optional.of("it would depend on the brokers " + marked + ", which may stop until they leave maintenance")
+                : Optional.empty();
+    }
+
+    /** The first risk that can be avoided, or else the first one. */
     private static Optional<Risk> risk(PartitionId partition, Set<Integer> stopping, ClusterImage image) {
+        Assignment assignment = image.assignment(partition);
         Replicas isr = image.state(partition).isr();
+        Optional<Risk> present = risk(partition, assignment.replicas(), isr, stopping, image);
+        if (!assignment.isReassigning()) {
+            return present;
+        }
+        Optional<Risk> ended = risk(partition, assignment.target(), assignment.target(), stopping, image);
+        Optional<Risk> cancelled = risk(partition, assignment.origin(), isr.without(assignment.adding()), stopping, image);
+        return Stream.of(present, ended, cancelled).flatMap(Optional::stream).min(Comparator.comparing(Risk::isUnavoidable));
+    }
+
+    private static Optional<Risk> risk(PartitionId partition, Replicas replicas, Replicas isr, Set<Integer> stopping, ClusterImage image) {
         Replicas running = isr.filter(id -> image.isReplicaOnline(id, partition));
         if (running.stream().noneMatch(stopping::contains)) {
             return Optional.empty();
         }
-        Replicas replicas = image.assignment(partition).replicas();
-        Replicas remaining =
-                running.filter(id -> !stopping.contains(id) && !image.marks().isInMaintenance(id));
-        int minIsr = Math.min(replicas.size(), MinIsr.highest(replicas, partition.topic(), image));
+        Replicas remaining = running.filter(id -> !stopping.contains(id) && !image.marks().isInMaintenance(id));
+        int minIsr = minIsr(partition, replicas, image);
         return remaining.size() < minIsr
                 ? Optional.of(new Risk(partition, replicas, isr, remaining, minIsr))
                 : Optional.empty();
+    }
+
+    private static int minIsr(PartitionId partition, Replicas replicas, ClusterImage image) {
+        return Math.min(replicas.size(), MinIsr.highest(replicas, partition.topic(), image));
     }
 }

@@ -29,7 +29,7 @@ class LayersTest {
                         "io.regent.controller.event",
                         "io.regent.controller.decision",
                         "io.regent.controller",
-                        "io.regent.controller.plan",
+                        "io.regent.controller.plan", "io.regent.controller.healing",
                         "io.regent.controller.threads",
                         "io.regent.controller.fitness",
                         "io.regent.controller.port",

@@ -1,5 +1,6 @@
 package io.regent.controller;
 
+import com.google.common.collect.Maps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.decision.Throttles;
@@ -28,14 +29,16 @@ import java.util.TreeSet;
  * The lines of a scenario that concern plans and marks.
  *
  * <p>{@code when plan orders-0=3,4 rate=1000 slots=1} stores a plan whose moves are numbered in the order of their partitions; each has 100
- * bytes. {@code when step} may have {@code shrunk=PARTITION}, {@code stalled=PARTITION}, {@code room=BROKER,BYTES} and {@code unreadable}.
+ * bytes. {@code when step} may have {@code shrunk=PARTITION lagging=BROKERS}, {@code stalled=PARTITION}, {@code room=BROKER,BYTES} and {@code unreadable}.
  * {@code plan running done=1 started=0} checks the phase, the counts and the moves in progress, and {@code says} looks for a reason in the status.
+ * With {@code stuck=true} or {@code false} it also checks {@code awaited=BROKERS}, and whether there is a time left ({@code timed}).
  */
 final class ScenarioPlan {
 
     private static final long MOVE_BYTES = 100;
 
     private List<Move> moves = List.of();
+    private String planId = "";
 
     Event event(Words words, ClusterImage image) {
         return switch (words.first()) {
@@ -44,11 +47,10 @@ final class ScenarioPlan {
                 new Event.PlanObserved(image.operations()
                         .head()
                         .map(head -> head.withCommand(
-                                PlanHead.Command.valueOf(words.second().toUpperCase(Locale.ROOT)))));
+                                PlanHead.Command.valueOf(words.second().toUpperCase(Locale.ROOT))).withAccepted(words.contains("force") ? Set.of(PlanHead.Risk.values()) : Set.of())));
             case "no-plan" -> new Event.PlanObserved(Optional.empty());
             case "step" ->
-                new Event.PlanStepDue(
-                        "p",
+                new Event.PlanStepDue(planId,
                         words.contains("unreadable") ? List.of() : moves,
                         readings(words),
                         words.contains("first") ? 0 : 1);
@@ -63,19 +65,19 @@ final class ScenarioPlan {
     }
 
     private Event store(Words words, ClusterImage image) {
+        planId += "p";
         moves = words.targets().entrySet().stream()
                 .map(target -> new Move(
                         target.getKey(),
                         GivenCluster.topicId(target.getKey().topic(), words.has("id") ? words.text("id") : "same"),
                         words.has("from")
                                 ? words.replicas("from")
-                                : image.assignment(target.getKey()).replicas(),
+                                : image.assignment(target.getKey()).origin(),
                         target.getValue(),
                         MOVE_BYTES))
                 .toList();
         return new Event.PlanObserved(Optional.of(new PlanHead(
-                "p",
-                PlanHead.Origin.OPERATOR,
+                planId, words.contains("healing") ? PlanHead.Origin.HEALING : PlanHead.Origin.OPERATOR,
                 0,
                 moves.size(),
                 ids(words, "emptied"),
@@ -98,7 +100,7 @@ final class ScenarioPlan {
         }
         return new PlanReadings(
                 disks,
-                words.has("shrunk") ? Optional.of(Words.partition(words.text("shrunk"))) : Optional.empty(),
+                Maps.asMap(ids(words, "lagging"), id -> Words.partition(words.text("shrunk"))),
                 words.has("stalled") ? Set.of(Words.partition(words.text("stalled"))) : Set.of(),
                 0);
     }
@@ -114,6 +116,11 @@ final class ScenarioPlan {
             return;
         }
         assertThat(status.phase().name()).isEqualToIgnoringCase(words.second());
+        if (words.has("stuck")) {
+            assertThat(status.isStuck()).as("stuck").isEqualTo(Boolean.parseBoolean(words.text("stuck")));
+            assertThat(status.awaited()).as("awaited").isEqualTo(ids(words, "awaited"));
+            assertThat(status.transfer().secondsLeft().isPresent()).as("has a time left").isEqualTo(words.contains("timed"));
+        }
         assertThat(progress.prepared()).as("prepared").isEqualTo(ids(words, "prepared"));
         assertThat(progress.started()).as("started").isEqualTo(ids(words, "started"));
         assertThat(status.done()).as("done").isEqualTo(words.number("done", 0));

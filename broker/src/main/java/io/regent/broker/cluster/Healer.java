@@ -1,11 +1,16 @@
 package io.regent.broker.cluster;
 
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.RegentConfigs;
+import io.regent.metadata.Move;
+import io.regent.metadata.PlanHead;
+import java.util.List;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Sets;
-import io.regent.broker.healing.Damage;
-import io.regent.broker.healing.HealingDecision;
-import io.regent.broker.healing.HealingPlans;
-import io.regent.broker.healing.HealingSettings;
+import io.regent.controller.healing.Damage;
+import io.regent.controller.healing.HealingDecision;
+import io.regent.controller.healing.HealingPlans;
+import io.regent.controller.healing.HealingSettings;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.LoopStatus;
 import io.regent.controller.plan.Proposal;
@@ -35,7 +40,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out what {@link HealingDecision} decides, while this node is the active controller. It reads the controller's last image, and
- * does not use ZooKeeper while all brokers with replicas are live.
+ * does not use ZooKeeper while all replicas are online.
  *
  * <p>Its own thread owns its state, so planning never delays the controller.
  */
@@ -54,7 +59,11 @@ public final class Healer implements AutoCloseable {
     private static final long DISKS_TIMEOUT_MS = 120_000;
 
     /** All that a plan depends on, apart from sizes. */
-    private record Inputs(Damage damage, BrokerMarks marks, SortedSet<Integer> brokers, boolean areDue) {}
+    private record Inputs(Damage damage, BrokerMarks marks, SortedSet<Integer> brokers, boolean areDue, Optional<String> openPlanId) {
+        Inputs withOpenPlan(String id) {
+            return new Inputs(damage, marks, brokers, areDue, Optional.of(id));
+        }
+    }
 
     private record Planned(Inputs inputs, Estimate estimate) {}
 
@@ -87,10 +96,20 @@ public final class Healer implements AutoCloseable {
     /** Since the term began or the last plan was computed. */
     private final Stopwatch sincePlanning = Stopwatch.createUnstarted();
 
+    private final Stopwatch sinceElection = Stopwatch.createUnstarted();
+
     Healer(HealingSettings settings, ControllerNode node, OperationZnodes znodes) {
         this.settings = settings;
         this.node = node;
         this.znodes = znodes;
+    }
+
+    public static HealingSettings settingsOf(BrokerConfig config) {
+        return new HealingSettings(
+                config.getBoolean(RegentConfigs.HEALING_ENABLE_CONFIG),
+                config.getLong(RegentConfigs.HEALING_DELAY_MS_CONFIG),
+                config.getInt(RegentConfigs.HEALING_MAX_DEAD_BROKERS_CONFIG),
+                config.getLong(RegentConfigs.HEALING_BYTES_PER_SECOND_CONFIG));
     }
 
     public void start() {
@@ -127,12 +146,16 @@ public final class Healer implements AutoCloseable {
             isIdle = false;
             planned = Optional.empty();
             sincePlanning.reset().start();
+ sinceElection.reset().start();
         }
         Damage damage = damage(image);
         if (isIdle && damage.dead().isEmpty()) {
             return;
         }
         Read read = znodes.read().thenCombine(znodes.readHealing(), Read::new).get();
+        if (HealingDecision.needsSettledTerm(read.before()) && sinceElection.elapsed().toMillis() < HealingDecision.SETTLE_MS) {
+            return;
+        }
         // Unreadable marks may hide a broker in maintenance. The page and the commands name the znode.
         if (read.operations().unreadable().isEmpty() && isStillActive()) {
             isIdle = act(image, damage, read) && damage.dead().isEmpty();
@@ -174,13 +197,20 @@ public final class Healer implements AutoCloseable {
                 damage,
                 stored.marks(),
                 outcome.toPlan(),
-                !outcome.report().brokers(Verdict.DUE).isEmpty());
+                outcome.isDue(), stored.openPlan().map(PlanHead::id));
         if (mustPlan(inputs)) {
-            Proposal proposal = propose(image, inputs);
+            // The controller may learn of a mark or a plan a moment later than this check.
+            ClusterImage current = image.edit()
+                    .setOperations(image.operations().withMarks(stored.marks()).withHead(stored.head()).withProgress(stored.progress()))
+                    .image();
+            List<Move> inherited = HealingPlans.inherited(znodes.unsettledMoves(stored).get(), current);
+            Proposal proposal = propose(current, inputs, inherited);
+            Estimate estimate = HealingPlans.estimate(proposal, inputs.brokers());
             if (inputs.areDue() && !proposal.moves().isEmpty()) {
-                return startPlan(read, outcome.report(), inputs, proposal);
+                Plan plan = HealingPlans.plan(current, proposal, inherited, inputs.brokers(), settings, outcome.report().checkedMs());
+ return startPlan(read, outcome.report(), new Planned(inputs, estimate), plan);
             }
-            planned = Optional.of(new Planned(inputs, HealingPlans.estimate(proposal, inputs.brokers())));
+            planned = Optional.of(new Planned(inputs, estimate));
         }
         HealingReport next = withEstimate(outcome.report(), inputs, read.before());
         boolean isCurrent = !decision.mustStore(next) && !read.report().isUnreadable();
@@ -193,15 +223,11 @@ public final class Healer implements AutoCloseable {
         return !inputs.brokers().isEmpty() && sincePlanning.elapsed().compareTo(pause) >= 0;
     }
 
-    private Proposal propose(ClusterImage image, Inputs inputs)
+    private Proposal propose(ClusterImage image, Inputs inputs, List<Move> inherited)
             throws InterruptedException, ExecutionException, TimeoutException {
         Map<Integer, BrokerDisks> disks =
                 node.disks(image.brokers().values()).get(DISKS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        // The controller may learn of a mark a moment later than this check.
-        ClusterImage marked = image.edit()
-                .setOperations(image.operations().withMarks(inputs.marks()))
-                .image();
-        Proposal proposal = HealingPlans.propose(marked, disks, inputs.brokers());
+        Proposal proposal = HealingPlans.propose(image, disks, inputs.brokers(), inherited);
         sincePlanning.reset().start();
         return proposal;
     }
@@ -210,30 +236,35 @@ public final class Healer implements AutoCloseable {
     private HealingReport withEstimate(HealingReport report, Inputs inputs, HealingReport before) {
         Optional<Estimate> fresh =
                 planned.filter(last -> last.inputs().equals(inputs)).map(Planned::estimate);
-        if (fresh.isPresent()) {
+        boolean isHealing = !report.brokers(Verdict.HEALING).isEmpty();
+        if (fresh.isPresent() && (!isHealing || !report.brokers(Verdict.DUE).isEmpty())) {
             // Brokers that are due would have a plan by now if it had any move.
             return report.replace(Verdict.DUE, Verdict.IMPOSSIBLE).withEstimate(fresh);
         }
-        boolean isHealing = !report.brokers(Verdict.HEALING).isEmpty();
         return report.withEstimate(
                 before.estimate().filter(last -> isHealing || last.brokers().equals(inputs.brokers())));
     }
 
-    private boolean startPlan(Read read, HealingReport report, Inputs inputs, Proposal proposal)
+    private boolean startPlan(Read read, HealingReport report, Planned made, Plan plan)
             throws InterruptedException, ExecutionException {
         planned = Optional.empty();
-        // Planning takes time, in which brokers may return or die, and replicas may move.
-        if (!isStillActive() || !damage(node.status().image()).equals(inputs.damage())) {
+        Inputs inputs = made.inputs();
+        // Planning takes time, in which brokers may return or die. Replicas may move too, and under an open plan they keep moving.
+        Damage latest = damage(node.status().image());
+        boolean isCurrent = inputs.openPlanId().isPresent() ? latest.hasSameBrokers(inputs.damage()) : latest.equals(inputs.damage());
+        if (!isStillActive() || !isCurrent) {
             return false;
         }
-        Plan plan = HealingPlans.plan(proposal, inputs.brokers(), settings, report.checkedMs());
         HealingReport next = report.replace(Verdict.DUE, Verdict.HEALING)
-                .withEstimate(Optional.of(HealingPlans.estimate(proposal, inputs.brokers())));
+                .withEstimate(Optional.of(made.estimate()));
         boolean isStored = znodes.startHealing(read.operations(), plan, read.report(), next)
                 .get();
         if (isStored) {
+            // If this plan gets stuck, the same inputs would only give it again.
+            planned = Optional.of(new Planned(inputs.withOpenPlan(plan.head().id()), made.estimate()));
+            inputs.openPlanId().ifPresent(id -> LOG.warn("Healing replaces plan {}, and takes over its remaining moves", id));
             LOG.warn(
-                    "Healing starts plan {} for the dead brokers {}: {} moves, at {} bytes per second",
+                    "Healing starts plan {} for the offline replicas of brokers {}: {} moves, at {} bytes per second",
                     plan.head().id(),
                     inputs.brokers(),
                     plan.moves().size(),
@@ -263,7 +294,7 @@ public final class Healer implements AutoCloseable {
         next.dead().forEach((id, broker) -> {
             if (!before.brokers(broker.verdict()).contains(id)) {
                 LOG.info(
-                        "Healing: broker {} with {} replicas has been dead since {}; {}",
+                        "Healing: {} {} with {} replicas has been dead since {}; {}", broker.isDirectory() ? "a log directory of broker" : "broker",
                         id,
                         broker.replicas(),
                         Instant.ofEpochMilli(broker.sinceMs()),
@@ -271,7 +302,7 @@ public final class Healer implements AutoCloseable {
             }
         });
         Sets.difference(before.dead().keySet(), next.dead().keySet())
-                .forEach(id -> LOG.info("Healing: broker {} has returned or has no replicas left", id));
+                .forEach(id -> LOG.info("Healing: broker {} has returned or has no offline replicas left", id));
         next.estimate()
                 .filter(estimate -> !next.estimate().equals(before.estimate()))
                 .ifPresent(estimate -> LOG.info(

@@ -5,7 +5,7 @@ import io.regent.broker.BrokerInsight;
 import io.regent.broker.RegentConfigs;
 import io.regent.broker.StartupException;
 import io.regent.broker.api.controller.LocalController;
-import io.regent.broker.healing.HealingSettings;
+import io.regent.controller.healing.HealingSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.controller.ControllerSettings;

@@ -1,5 +1,6 @@
 package io.regent.metadata.znode;
 
+import java.util.TreeSet;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanProgress;
@@ -64,6 +65,8 @@ public final class PlanProgressZnode {
         json.writeNumberField("bytes_per_second", transfer.bytesPerSecond());
         Fields.write(json, "seconds_left", transfer.secondsLeft());
         Fields.writeTexts(json, "notes", status.notes());
+        json.writeBooleanField("stuck", status.isStuck());
+        Fields.write(json, "awaited", Replicas.of(status.awaited()));
     }
 
     public static PlanProgress decode(byte[] data) throws BadZnodeException {
@@ -109,6 +112,6 @@ public final class PlanProgressZnode {
                 running,
                 waiting,
                 transfer,
-                tree.texts("notes"));
+                tree.texts("notes"), tree.optionalFlag("stuck"), tree.has("awaited") ? tree.ids("awaited") : new TreeSet<>());
     }
 }

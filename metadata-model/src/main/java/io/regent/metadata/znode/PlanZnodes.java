@@ -1,5 +1,8 @@
 package io.regent.metadata.znode;
 
+import java.util.Set;
+import java.util.EnumSet;
+import java.util.Locale;
 import io.regent.metadata.Move;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
@@ -50,6 +53,10 @@ public final class PlanZnodes {
             Fields.write(json, "command", head.command());
             Fields.write(json, "bytes_per_second", head.bytesPerSecond());
             json.writeNumberField("moves_per_broker", head.movesPerBroker());
+            for (PlanHead.Risk risk : head.accepted()) {
+                json.writeBooleanField(fieldOf(risk), true);
+            }
+            Fields.write(json, "continues", head.continues());
         });
     }
 
@@ -64,6 +71,12 @@ public final class PlanZnodes {
         if (tree.optionalNumber("bytes_per_second").orElse(1) == 0) {
             throw tree.bad("bytes_per_second", "is 0");
         }
+        Set<PlanHead.Risk> accepted = EnumSet.noneOf(PlanHead.Risk.class);
+        for (PlanHead.Risk risk : PlanHead.Risk.values()) {
+            if (tree.optionalFlag(fieldOf(risk))) {
+                accepted.add(risk);
+            }
+        }
         return new PlanHead(
                 tree.text("id"),
                 tree.constant("origin", PlanHead.Origin.class),
@@ -72,7 +85,11 @@ public final class PlanZnodes {
                 tree.ids("emptied"),
                 tree.constant("command", PlanHead.Command.class),
                 tree.optionalNumber("bytes_per_second"),
-                tree.integer("moves_per_broker"));
+                tree.integer("moves_per_broker"), accepted, tree.optionalText("continues"));
+    }
+
+    private static String fieldOf(PlanHead.Risk risk) {
+        return "accepts_" + risk.name().toLowerCase(Locale.ROOT);
     }
 
     public static byte[] encodeChunk(List<Move> moves) {

@@ -141,6 +141,11 @@ final class Tree {
         throw bad(name, "is neither true nor false");
     }
 
+    /** False if the field is missing. */
+    boolean optionalFlag(String name) throws BadZnodeException {
+        return has(name) && flag(name);
+    }
+
     Tree object(String name) throws BadZnodeException {
         return as(Tree.class, name, values.get(name), "an object");
     }

@@ -1,5 +1,8 @@
 package io.regent.controller.event;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.Collections;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
@@ -11,17 +14,18 @@ import java.util.Set;
  * What a step of a plan knows besides the image: whatever takes a clock or a query. Immutable.
  *
  * @param disks the last report of each broker that has responded, on the moves in progress
- * @param shrunk a partition whose leader has recently removed a lagging follower from the ISR
+ * @param lagging the brokers that a leader has recently removed from an ISR, each with the last such partition
  * @param stalled the partitions whose new replicas have not gained on their leader for a while
  * @param bytesPerSecond what all moves together have copied recently
  */
 public record PlanReadings(
-        Map<Integer, BrokerDisks> disks, Optional<PartitionId> shrunk, Set<PartitionId> stalled, long bytesPerSecond) {
+        Map<Integer, BrokerDisks> disks, SortedMap<Integer, PartitionId> lagging, Set<PartitionId> stalled, long bytesPerSecond) {
 
-    public static final PlanReadings NONE = new PlanReadings(Map.of(), Optional.empty(), Set.of(), 0);
+    public static final PlanReadings NONE = new PlanReadings(Map.of(), new TreeMap<>(), Set.of(), 0);
 
     public PlanReadings {
         disks = Map.copyOf(disks);
+        lagging = Collections.unmodifiableSortedMap(new TreeMap<>(lagging));
         stalled = Set.copyOf(stalled);
     }
 

@@ -1,5 +1,8 @@
 package io.regent.controller.loop;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
+import com.google.common.collect.Maps;
 import io.regent.controller.decision.Decision;
 import io.regent.controller.decision.Reason;
 import io.regent.controller.event.PlanReadings;
@@ -40,14 +43,15 @@ final class PlanMonitor {
     /** The smallest gap to its leader that each running move has had, and since when. */
     private Map<PartitionId, Sample> smallestGaps = new HashMap<>();
 
-    private Optional<Shrink> lastShrink = Optional.empty();
+    /** The last removal of each broker from an ISR. */
+ private final SortedMap<Integer, Shrink> shrinks = new TreeMap<>();
 
     void reported(int brokerId, BrokerDisks reported) {
         disks.put(brokerId, reported);
     }
 
     void decided(Decision decision, long nowMs) {
-        shrunkByLeader(decision).ifPresent(partition -> lastShrink = Optional.of(new Shrink(nowMs, partition)));
+        removedByLeaders(decision).forEach((id, partition) -> shrinks.put(id, new Shrink(nowMs, partition)));
         Operations operations = decision.image().operations();
         PlanStatus status =
                 operations.progress().of(operations.head().orElseThrow()).status();
@@ -61,29 +65,24 @@ final class PlanMonitor {
     }
 
     /** Only a leader's own change shows that a follower lags. The controller shrinks ISRs when brokers die or moves end. */
-    private static Optional<PartitionId> shrunkByLeader(Decision decision) {
+    private static Map<Integer, PartitionId> removedByLeaders(Decision decision) {
         ClusterImage before = decision.delta().before();
         ClusterImage after = decision.image();
-        List<PartitionId> shrunk = new ArrayList<>();
-        decision.changes().stream()
-                .filter(change -> change.reason() == Reason.ISR_CHANGED)
-                .map(Decision.Change::partition)
-                .filter(partition -> before
-                        .state(partition)
-                        .isr()
-                        .without(after.state(partition).isr())
-                        .stream()
-                        .anyMatch(after.assignment(partition).replicas()::contains))
-                .forEach(shrunk::add);
-        // An old leader's state is in the image before the step, so only its size shows a shrink.
-        decision.followUps().statesToAnnounce().forEach(partition -> {
-            if (!after.state(partition)
-                    .isr()
-                    .containsAll(after.assignment(partition).origin().filter(after::isLive))) {
-                shrunk.add(partition);
+        Map<Integer, PartitionId> removed = new HashMap<>();
+        for (Decision.Change change : decision.changes()) {
+            if (change.reason() == Reason.ISR_CHANGED) {
+                PartitionId partition = change.partition();
+                before.state(partition).isr().without(after.state(partition).isr()).stream()
+                        .filter(after.assignment(partition).replicas()::contains)
+                        .forEach(id -> removed.put(id, partition));
             }
-        });
-        return shrunk.stream().findFirst();
+        }
+        // An old leader's state is in the image before the step, so only the missing replicas show a shrink.
+        decision.followUps().statesToAnnounce().forEach(partition ->
+            after.assignment(partition).origin().without(after.state(partition).isr()).stream()
+                    .filter(id -> after.isReplicaOnline(id, partition))
+                    .forEach(id -> removed.put(id, partition)));
+        return removed;
     }
 
     private void trackGaps(PlanStatus status, long nowMs) {
@@ -103,9 +102,10 @@ final class PlanMonitor {
                 .filter(gap -> nowMs - gap.getValue().atMs() >= STALL_MS)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
+        shrinks.values().removeIf(shrink -> nowMs - shrink.atMs() >= HOLD_MS);
         return new PlanReadings(
                 disks,
-                lastShrink.filter(shrink -> nowMs - shrink.atMs() < HOLD_MS).map(Shrink::partition),
+                Maps.transformValues(shrinks, Shrink::partition),
                 stalled,
                 bytesPerSecond(nowMs));
     }

@@ -162,6 +162,14 @@ public final class OperationZnodes {
         }
     }
 
+    /** What the open plan has left to do; nothing if there is no such plan, or its moves cannot be read. */
+    public CompletableFuture<List<Move>> unsettledMoves(Stored read) {
+        return read.openPlan()
+                .map(head -> RetriedCall.call(session, handle -> new MovesReader(handle).read(head))
+                        .thenApply(moves -> read.progress().unsettled(head, moves)))
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+    }
+
     /** Replaces the marks. False, and nothing written, if they have changed since they were read. */
     public CompletableFuture<Boolean> setMarks(Stored read, BrokerMarks next) {
         return swap(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(next), List.of());
@@ -175,16 +183,13 @@ public final class OperationZnodes {
     /**
      * Stores a new plan together with the marks. False if the plan or the marks have changed since they were read.
      *
-     * @param read must have no open plan
+     * @param read an open plan in it is replaced. The new plan should then cover its running moves, which otherwise lose their throttles
      */
     public CompletableFuture<Boolean> storePlan(Stored read, Plan plan, BrokerMarks marks) {
         return storePlan(read, plan, marks, List.of());
     }
 
     private CompletableFuture<Boolean> storePlan(Stored read, Plan plan, BrokerMarks marks, List<Op> others) {
-        if (read.openPlan().isPresent()) {
-            throw new IllegalArgumentException("plan " + read.openPlan().get().id() + " has not ended");
-        }
         List<Op> ops = new ArrayList<>(others);
         ops.add(write(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(marks)));
         String id = plan.head().id();

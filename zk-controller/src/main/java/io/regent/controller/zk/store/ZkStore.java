@@ -1,5 +1,6 @@
 package io.regent.controller.zk.store;
 
+import io.regent.controller.zk.registry.MovesReader;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Write;
 import io.regent.controller.event.Event;

@@ -1,4 +1,4 @@
-package io.regent.broker.healing;
+package io.regent.controller.healing;
 
 import com.google.common.math.LongMath;
 import io.regent.metadata.BrokerMarks;
@@ -49,18 +49,29 @@ public record HealingDecision(
      * @param toPlan the brokers for which a plan should be computed, to run or to report
      * @param cancelReason why the open healing plan must be cancelled
      */
-    public record Outcome(HealingReport report, SortedSet<Integer> toPlan, Optional<String> cancelReason) {}
+    public record Outcome(HealingReport report, SortedSet<Integer> toPlan, Optional<String> cancelReason) {
+        /** Whether the plan for {@link #toPlan} is to run, and to replace the open one if there is one. */
+        public boolean isDue() {
+            return !toPlan.isEmpty() && report.brokers(Verdict.DUE, Verdict.HEALING).containsAll(toPlan);
+        }
+    }
 
     public Outcome decide() {
         SortedMap<Integer, DeadBroker> dead = new TreeMap<>();
         damage.dead().forEach((id, loss) -> dead.put(id, judge(id, loss)));
         HealingReport report = new HealingReport(settings.enabled(), controllerEpoch, nowMs, dead, Optional.empty());
-        Optional<String> cancelReason = runningHealing().flatMap(plan -> cancelReason(plan, dead));
+        // A plan that has taken over an operator's moves runs to its end.
+        Optional<String> cancelReason = runningHealing().filter(plan -> plan.continues().isEmpty()).flatMap(this::cancelReason);
         // A plan that healing cancels itself does not postpone the next one.
         return new Outcome(
                 cancelReason.isPresent() ? report.replace(Verdict.HEALING, Verdict.PLAN_OPEN) : report,
                 toPlan(report),
                 cancelReason);
+    }
+
+    /** Whether a new term must wait {@link #SETTLE_MS} before it decides: it learns of failed directories only from the brokers' responses. */
+    public static boolean needsSettledTerm(HealingReport stored) {
+        return stored.dead().values().stream().anyMatch(DeadBroker::isDirectory);
     }
 
     /** Whether this report must replace the stored one. */
@@ -74,10 +85,11 @@ public record HealingDecision(
     }
 
     private DeadBroker judge(int id, Damage.Loss loss) {
+        boolean isDirectory = damage.live().contains(id);
         Optional<DeadBroker> known = Optional.ofNullable(before.dead().get(id))
-                .filter(broker -> broker.epoch() == loss.epoch() && wasWatched());
-        boolean hasFailed =
-                known.filter(broker -> broker.verdict() == Verdict.HEALING).isPresent() && hasPlanFailed();
+                .filter(broker -> broker.epoch() == loss.epoch() && broker.isDirectory() == isDirectory && wasWatched());
+        boolean wasHealing = known.filter(broker -> broker.verdict() == Verdict.HEALING).isPresent();
+        boolean hasFailed = wasHealing && hasPlanFailed();
         long sinceMs = known.map(DeadBroker::sinceMs).orElse(nowMs);
         long delayFromMs = hasFailed
                 ? nowMs + Math.max(0, RETRY_MS - settings.delayMs())
@@ -85,8 +97,10 @@ public record HealingDecision(
         long dueMs = Math.max(sinceMs + SETTLE_MS, LongMath.saturatedAdd(delayFromMs, settings.delayMs()));
         boolean isPostponed = hasFailed
                 || known.filter(broker -> broker.verdict() == Verdict.POSTPONED).isPresent();
+        // A plan does not empty a broker with a failed directory, so only the report says that it covers one.
+        boolean isInPlan = runningHealing().filter(plan -> isDirectory ? wasHealing : plan.emptied().contains(id)).isPresent();
         return new DeadBroker(
-                loss.epoch(), sinceMs, delayFromMs, dueMs, loss.replicas(), verdict(id, dueMs, isPostponed));
+                loss.epoch(), sinceMs, delayFromMs, dueMs, loss.replicas(), verdict(id, dueMs, isPostponed, isInPlan), isDirectory);
     }
 
     /** Apache Kafka's controller records no broker epochs, so a broker may have been back unnoticed during its term. */
@@ -112,11 +126,11 @@ public record HealingDecision(
                 .isEmpty();
     }
 
-    private Verdict verdict(int id, long dueMs, boolean isPostponed) {
+    private Verdict verdict(int id, long dueMs, boolean isPostponed, boolean isInPlan) {
         if (marks.isInMaintenance(id)) {
             return Verdict.MAINTENANCE;
         }
-        if (runningHealing().filter(plan -> plan.emptied().contains(id)).isPresent()) {
+        if (isInPlan) {
             return Verdict.HEALING;
         }
         if (areTooManyDead()) {
@@ -125,14 +139,25 @@ public record HealingDecision(
         if (nowMs < dueMs) {
             return isPostponed ? Verdict.POSTPONED : Verdict.DELAYED;
         }
-        if (openPlan().isPresent()) {
+        if (openPlan().filter(plan -> !givesWay(plan)).isPresent()) {
             return Verdict.PLAN_OPEN;
         }
         return settings.enabled() ? Verdict.DUE : Verdict.DISABLED;
     }
 
+    /** The limit guards against an outage or a cut network. A failed directory is neither, since its own broker reports it. */
     private boolean areTooManyDead() {
-        return damage.dead().size() > settings.maxDeadBrokers() || damage.dead().size() >= damage.liveHosts();
+        long dead = damage.dead().keySet().stream().filter(id -> !damage.live().contains(id)).count();
+        return dead > settings.maxDeadBrokers() || dead >= damage.liveHosts();
+    }
+
+    /** Healing may replace its own plan, and any plan that is stuck. An operator's pause is respected. */
+    private boolean givesWay(PlanHead plan) {
+        return settings.enabled() && plan.command() != PlanHead.Command.PAUSE && (runningHealing().isPresent() || isStuck(plan));
+    }
+
+    private boolean isStuck(PlanHead plan) {
+        return progress.of(plan).status().isStuck();
     }
 
     private Optional<PlanHead> openPlan() {
@@ -144,7 +169,7 @@ public record HealingDecision(
                 .filter(plan -> plan.origin() == PlanHead.Origin.HEALING && plan.command() != PlanHead.Command.CANCEL);
     }
 
-    private Optional<String> cancelReason(PlanHead plan, SortedMap<Integer, DeadBroker> dead) {
+    private Optional<String> cancelReason(PlanHead plan) {
         for (int id : plan.emptied()) {
             if (marks.isInMaintenance(id)) {
                 return Optional.of("broker " + id + " is in maintenance");
@@ -153,13 +178,7 @@ public record HealingDecision(
                 return Optional.of("broker " + id + " has returned");
             }
         }
-        // The plan may wait forever for copies on that broker. An operator's pause is respected.
-        return dead.keySet().stream()
-                .filter(id -> dead.get(id).verdict() == Verdict.PLAN_OPEN
-                        && settings.enabled()
-                        && plan.command() == PlanHead.Command.RUN)
-                .findFirst()
-                .map(id -> "broker " + id + " is due too, and the next plan includes it");
+        return Optional.empty();
     }
 
     private boolean hasBeenBack(int id) {
@@ -170,9 +189,13 @@ public record HealingDecision(
 
     /** The brokers that are due; if there are none, those that will be. */
     private SortedSet<Integer> toPlan(HealingReport report) {
-        if (openPlan().isPresent()
-                || report.dead().values().stream().anyMatch(broker -> nowMs < broker.sinceMs() + SETTLE_MS)) {
+        if (report.dead().values().stream().anyMatch(broker -> nowMs < broker.sinceMs() + SETTLE_MS)) {
             return new TreeSet<>();
+        }
+        if (openPlan().isPresent()) {
+            // A stuck healing plan may lack partitions that have got a leader since it was made.
+            boolean mayGain = !report.brokers(Verdict.DUE).isEmpty() || isStuck(openPlan().get());
+            return mayGain && givesWay(openPlan().get()) && !areTooManyDead() ? report.brokers(Verdict.DUE, Verdict.HEALING) : new TreeSet<>();
         }
         SortedSet<Integer> due = report.brokers(Verdict.DUE, Verdict.DISABLED);
         return due.isEmpty() ? report.brokers(Verdict.DELAYED, Verdict.POSTPONED) : due;

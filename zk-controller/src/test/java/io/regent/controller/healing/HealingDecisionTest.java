@@ -1,4 +1,4 @@
-package io.regent.broker.healing;
+package io.regent.controller.healing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -175,10 +175,32 @@ class HealingDecisionTest {
         healBroker7();
         die(6, 60);
         assertThat(after(1).cancelReason()).isEmpty();
-        assertThat(after(DELAY_MS).cancelReason()).isPresent();
-        plan = plan.map(head -> head.withCommand(PlanHead.Command.CANCEL));
-        end(PlanStatus.Phase.CANCELLED, 0);
-        assertThat(after(1).report().brokers(Verdict.DUE)).containsExactly(6, 7);
+        assertThat(after(DELAY_MS).toPlan()).containsExactly(6, 7);
+        assertThat(after(1).isDue()).isTrue();
+        assertThat(after(1).cancelReason()).isEmpty();
+    }
+
+    @Test
+    void aStuckPlanGivesWayUnlessItIsPaused() throws Exception {
+        open(PlanHead.Origin.OPERATOR, 1);
+        PlanStatus stuck = new PlanStatus(PlanStatus.Phase.RUNNING, 0, 0, List.of(), 0, List.of(), List.of(), PlanStatus.Transfer.NONE, List.of(), true, new TreeSet<>(Set.of(7)));
+        progress = new PlanProgress("p", new BitSet(), new TreeSet<>(), new TreeSet<>(), stuck);
+        assertThat(after(DELAY_MS - 1).isDue()).isFalse();
+        assertThat(after(1).isDue()).isTrue();
+        plan = plan.map(head -> head.withCommand(PlanHead.Command.PAUSE));
+        assertThat(verdictAfter(1, 7)).isEqualTo(Verdict.PLAN_OPEN);
+    }
+
+    @Test
+    void failedDirectoriesAreDueAfterTheDelayAndDoNotCountAsDeadBrokers() throws Exception {
+        dead.put(1, new Damage.Loss(10, 4, 0));
+        dead.put(2, new Damage.Loss(20, 4, 0));
+        assertThat(after(1).report().dead().get(1).isDirectory()).isTrue();
+        assertThat(after(DELAY_MS).toPlan()).containsExactly(1, 2, 7);
+        open(PlanHead.Origin.HEALING, 7);
+        stored = stored.replace(Verdict.DUE, Verdict.HEALING);
+        assertThat(verdictAfter(1, 1)).isEqualTo(Verdict.HEALING);
+        assertThat(after(1).cancelReason()).isEmpty();
     }
 
     @Test

@@ -1,5 +1,7 @@
-package io.regent.broker.healing;
+package io.regent.controller.healing;
 
+import io.regent.metadata.Operations;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
@@ -14,7 +16,7 @@ import java.util.TreeMap;
  *
  * @param live all live brokers
  * @param liveHosts how many of them have replicas
- * @param dead the brokers that have replicas and are not live, by id
+ * @param dead the brokers with offline replicas, and the dead ones that the open plan waits for. A live one has a failed log directory
  */
 public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> dead) {
     /**
@@ -23,20 +25,31 @@ public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> 
      */
     public record Loss(long epoch, int replicas, int digest) {}
 
-    /** Visits only the topics of brokers that are not live. */
+    /** Visits only the topics of brokers with offline replicas. */
     public static Damage of(ClusterImage image) {
         SortedMap<Integer, Loss> dead = new TreeMap<>();
         int liveHosts = 0;
         for (int id : image.hosts()) {
             if (image.isLive(id)) {
                 liveHosts++;
-            } else {
+            }
+            if (!image.isLive(id) || !image.offlineReplicas(id).isEmpty()) {
                 dead.put(id, loss(image, id));
             }
         }
         // A broker that has been healed remains a host until it has deleted its logs.
         dead.values().removeIf(loss -> loss.replicas() == 0);
+        Operations operations = image.operations();
+        operations.openPlan().stream()
+                .flatMap(plan -> operations.progress().of(plan).status().awaited().stream())
+                .filter(id -> !image.isLive(id))
+                .forEach(id -> dead.computeIfAbsent(id, awaited -> loss(image, awaited)));
         return new Damage(image.brokers().keySet(), liveHosts, dead);
+    }
+
+    /** Whether the same brokers are live and damaged, whatever has happened to their partitions. */
+    public boolean hasSameBrokers(Damage other) {
+        return live.equals(other.live) && dead.keySet().equals(other.dead.keySet());
     }
 
     private static Loss loss(ClusterImage image, int id) {
@@ -48,7 +61,7 @@ public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> 
             }
             for (int number = 0; number < topic.partitionCount(); number++) {
                 Assignment assignment = topic.assignment(number);
-                if (assignment.replicas().contains(id)) {
+                if (assignment.replicas().contains(id) && !image.isReplicaOnline(id, new PartitionId(topic.name(), number))) {
                     replicas++;
                     digest = Objects.hash(
                             digest,

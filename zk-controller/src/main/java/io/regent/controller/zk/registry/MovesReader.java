@@ -1,4 +1,4 @@
-package io.regent.controller.zk.store;
+package io.regent.controller.zk.registry;
 
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;
@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the moves of a plan, one chunk at a time, so that other work of the session is not delayed for long. Session's thread only. */
-record MovesReader(ZkHandle handle) {
+public record MovesReader(ZkHandle handle) {
     private static final Logger LOG = LoggerFactory.getLogger(MovesReader.class);
 
     /** None if a chunk is missing or cannot be parsed. */
-    CompletableFuture<List<Move>> read(PlanHead head) {
+    public CompletableFuture<List<Move>> read(PlanHead head) {
         return handle.children(PlanZnodes.chunksPath(head.id()))
                 .thenCompose(chunks -> chunks.size() < Math.ceilDiv(head.moveCount(), PlanZnodes.MOVES_PER_CHUNK)
                         ? CompletableFuture.completedFuture(List.of())

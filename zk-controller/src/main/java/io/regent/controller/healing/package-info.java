@@ -1,2 +1,2 @@
 /** Decides when the replicas of dead brokers are created elsewhere. Pure: no IO, threads or clock. */
-package io.regent.broker.healing;
+package io.regent.controller.healing;

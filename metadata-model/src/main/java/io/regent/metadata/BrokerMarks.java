@@ -1,5 +1,6 @@
 package io.regent.metadata;
 
+import com.google.common.collect.Sets;
 import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
@@ -12,14 +13,21 @@ import java.util.TreeSet;
  *
  * @param maintenance brokers that lead only where no other member of the ISR can, each with the wall-clock time in milliseconds at which it was marked
  * @param drained brokers that get no new replicas
+ * @param leftMaintenance those of the drained brokers that have left maintenance, so that leaving it again does not release them
  */
-public record BrokerMarks(SortedMap<Integer, Long> maintenance, SortedSet<Integer> drained) {
+public record BrokerMarks(
+        SortedMap<Integer, Long> maintenance, SortedSet<Integer> drained, SortedSet<Integer> leftMaintenance) {
 
     public static final BrokerMarks NONE = new BrokerMarks(new TreeMap<>(), new TreeSet<>());
 
     public BrokerMarks {
         maintenance = Collections.unmodifiableSortedMap(new TreeMap<>(maintenance));
         drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
+        leftMaintenance = Collections.unmodifiableSortedSet(new TreeSet<>(Sets.intersection(leftMaintenance, drained)));
+    }
+
+    public BrokerMarks(SortedMap<Integer, Long> maintenance, SortedSet<Integer> drained) {
+        this(maintenance, drained, new TreeSet<>());
     }
 
     public boolean isInMaintenance(int brokerId) {
@@ -41,24 +49,27 @@ public record BrokerMarks(SortedMap<Integer, Long> maintenance, SortedSet<Intege
     public BrokerMarks withMaintenance(Set<Integer> brokerIds, long nowMs) {
         SortedMap<Integer, Long> next = new TreeMap<>(maintenance);
         brokerIds.forEach(id -> next.putIfAbsent(id, nowMs));
-        return new BrokerMarks(next, drained);
+        return new BrokerMarks(next, drained, leftMaintenance);
     }
 
     public BrokerMarks withoutMaintenance(Set<Integer> brokerIds) {
         SortedMap<Integer, Long> next = new TreeMap<>(maintenance);
         next.keySet().removeAll(brokerIds);
-        return new BrokerMarks(next, drained);
+        return new BrokerMarks(
+                next,
+                drained,
+                new TreeSet<>(Sets.union(leftMaintenance, Sets.intersection(brokerIds, maintenance.keySet()))));
     }
 
     public BrokerMarks withDrained(Set<Integer> brokerIds) {
         SortedSet<Integer> next = new TreeSet<>(drained);
         next.addAll(brokerIds);
-        return new BrokerMarks(maintenance, next);
+        return new BrokerMarks(maintenance, next, leftMaintenance);
     }
 
     public BrokerMarks withoutDrained(Set<Integer> brokerIds) {
         SortedSet<Integer> next = new TreeSet<>(drained);
         next.removeAll(brokerIds);
-        return new BrokerMarks(maintenance, next);
+        return new BrokerMarks(maintenance, next, leftMaintenance);
     }
 }

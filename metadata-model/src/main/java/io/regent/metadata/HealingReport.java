@@ -61,7 +61,14 @@ public record HealingReport(
      * @param replicas how many of its replicas are offline
      * @param isDirectory whether the broker is live, and only a log directory has failed
      */
-    public record DeadBroker(long epoch, long sinceMs, long delayFromMs, long dueMs, int replicas, Verdict verdict, boolean isDirectory) {
+    public record DeadBroker(
+            long epoch,
+            long sinceMs,
+            long delayFromMs,
+            long dueMs,
+            int replicas,
+            Verdict verdict,
+            boolean isDirectory) {
         /** A broker that is dead as a whole. */
         public DeadBroker(long epoch, long sinceMs, long delayFromMs, long dueMs, int replicas, Verdict verdict) {
             this(epoch, sinceMs, delayFromMs, dueMs, replicas, verdict, false);

@@ -1,10 +1,10 @@
 package io.regent.metadata;
 
-import java.util.Set;
-import java.util.Optional;
 import com.google.common.collect.Sets;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -28,7 +28,9 @@ public record PlanHead(
         SortedSet<Integer> emptied,
         Command command,
         OptionalLong bytesPerSecond,
-        int movesPerBroker, Set<Risk> accepted, Optional<String> continues) {
+        int movesPerBroker,
+        Set<Risk> accepted,
+        Optional<String> continues) {
 
     /** Enough to use the rate while some moves begin or end; more would only delay each of them. */
     public static final int DEFAULT_MOVES_PER_BROKER = 5;
@@ -73,20 +75,50 @@ public record PlanHead(
     }
 
     /** A plan with all protections, which continues no other. */
-    public PlanHead(String id, Origin origin, long createdMs, int moveCount, SortedSet<Integer> emptied, Command command, OptionalLong bytesPerSecond, int movesPerBroker) {
-        this(id, origin, createdMs, moveCount, emptied, command, bytesPerSecond, movesPerBroker, Set.of(), Optional.empty());
+    public PlanHead(
+            String id,
+            Origin origin,
+            long createdMs,
+            int moveCount,
+            SortedSet<Integer> emptied,
+            Command command,
+            OptionalLong bytesPerSecond,
+            int movesPerBroker) {
+        this(
+                id,
+                origin,
+                createdMs,
+                moveCount,
+                emptied,
+                command,
+                bytesPerSecond,
+                movesPerBroker,
+                Set.of(),
+                Optional.empty());
     }
 
     public PlanHead withAccepted(Set<Risk> next) {
-        return new PlanHead(id, origin, createdMs, moveCount, emptied, command, bytesPerSecond, movesPerBroker, next, continues);
+        return new PlanHead(
+                id, origin, createdMs, moveCount, emptied, command, bytesPerSecond, movesPerBroker, next, continues);
     }
 
     /** Risks that were accepted for the moves are not accepted for reverting them, so a cancellation clears them. */
     public PlanHead withCommand(Command next) {
-        return new PlanHead(id, origin, createdMs, moveCount, emptied, next, bytesPerSecond, movesPerBroker, next == Command.CANCEL ? Set.of() : accepted, continues);
+        return new PlanHead(
+                id,
+                origin,
+                createdMs,
+                moveCount,
+                emptied,
+                next,
+                bytesPerSecond,
+                movesPerBroker,
+                next == Command.CANCEL ? Set.of() : accepted,
+                continues);
     }
 
     public PlanHead withRate(OptionalLong next) {
-        return new PlanHead(id, origin, createdMs, moveCount, emptied, command, next, movesPerBroker, accepted, continues);
+        return new PlanHead(
+                id, origin, createdMs, moveCount, emptied, command, next, movesPerBroker, accepted, continues);
     }
 }

@@ -1,11 +1,11 @@
 package io.regent.metadata;
 
-import java.util.List;
-import java.util.stream.IntStream;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * What the controller must remember about a plan, because the assignments do not show it. Moves are named by their index in the plan.
@@ -39,7 +39,9 @@ public record PlanProgress(
     public List<Move> unsettled(PlanHead head, List<Move> moves) {
         PlanProgress own = of(head);
         return IntStream.range(0, moves.size())
-                .filter(index -> head.command() == PlanHead.Command.CANCEL ? own.started.contains(index) : !own.settled.get(index))
+                .filter(index -> head.command() == PlanHead.Command.CANCEL
+                        ? own.started.contains(index)
+                        : !own.settled.get(index))
                 .mapToObj(moves::get)
                 .toList();
     }

@@ -1,11 +1,11 @@
 package io.regent.metadata;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The controller's report on a plan, for commands and pages. Immutable.
@@ -28,7 +28,9 @@ public record PlanStatus(
         List<Running> running,
         List<Waiting> waiting,
         Transfer transfer,
-        List<String> notes, boolean isStuck, SortedSet<Integer> awaited) {
+        List<String> notes,
+        boolean isStuck,
+        SortedSet<Integer> awaited) {
 
     /** Keeps the znode small, since it is written several times a second. */
     public static final int MAX_LISTED = 100;
@@ -90,8 +92,28 @@ public record PlanStatus(
     }
 
     /** The status of a plan that is not stuck, and waits for no dead broker. */
-    public PlanStatus(Phase phase, int done, int skipped, List<Skipped> firstSkipped, int runningCount, List<Running> running, List<Waiting> waiting, Transfer transfer, List<String> notes) {
-        this(phase, done, skipped, firstSkipped, runningCount, running, waiting, transfer, notes, false, new TreeSet<>());
+    public PlanStatus(
+            Phase phase,
+            int done,
+            int skipped,
+            List<Skipped> firstSkipped,
+            int runningCount,
+            List<Running> running,
+            List<Waiting> waiting,
+            Transfer transfer,
+            List<String> notes) {
+        this(
+                phase,
+                done,
+                skipped,
+                firstSkipped,
+                runningCount,
+                running,
+                waiting,
+                transfer,
+                notes,
+                false,
+                new TreeSet<>());
     }
 
     /** The moves that have not begun; of a cancelled plan, those that were not made. */

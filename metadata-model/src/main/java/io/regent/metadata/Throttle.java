@@ -31,26 +31,43 @@ public record Throttle(String value, Optional<String> replaced) {
     /**
      * Takes the controller's part out of a key and puts the wanted one in. What other clients have set stays: their entries of a list, and
      * their rate if it is lower. A higher rate is restored when none is wanted any more.
+     *
+     * @param byDefault the value for all brokers, which applies where a broker has none of its own
      */
     public static Change change(
-            String key, Optional<String> configured, Optional<Throttle> owned, Optional<String> wanted) {
+            String key,
+            Optional<String> configured,
+            Optional<String> byDefault,
+            Optional<Throttle> owned,
+            Optional<String> wanted) {
         return key.equals(LEADER_RATE) || key.equals(FOLLOWER_RATE)
-                ? changeRate(configured, owned, wanted)
+                ? changeRate(configured, byDefault, owned, wanted)
                 : changeList(configured, owned, wanted);
     }
 
-    private static Change changeRate(Optional<String> configured, Optional<Throttle> owned, Optional<String> wanted) {
-        boolean isOurs = owned.isPresent() && owned.map(Throttle::value).equals(configured);
-        Optional<String> foreign = isOurs ? owned.get().replaced() : configured;
+    private static Change changeRate(
+            Optional<String> configured,
+            Optional<String> byDefault,
+            Optional<Throttle> owned,
+            Optional<String> wanted) {
+        Optional<String> foreign = foreignRate(configured, owned);
         if (wanted.isEmpty()
-                || foreign.filter(rate -> rate(rate) <= rate(wanted.get())).isPresent()) {
+                || foreign.or(() -> byDefault)
+                        .filter(rate -> rate(rate) <= rate(wanted.get()))
+                        .isPresent()) {
             return new Change(foreign, Optional.empty());
         }
         return new Change(wanted, Optional.of(new Throttle(wanted.get(), foreign)));
     }
 
+    /** The rate that another client has set, also if the controller's has replaced it. */
+    static Optional<String> foreignRate(Optional<String> configured, Optional<Throttle> owned) {
+        boolean isOurs = owned.isPresent() && owned.map(Throttle::value).equals(configured);
+        return isOurs ? owned.get().replaced() : configured;
+    }
+
     /** A rate that is no number limits nothing. */
-    private static long rate(String text) {
+    static long rate(String text) {
         return Optional.ofNullable(Longs.tryParse(text.trim())).orElse(Long.MAX_VALUE);
     }
 

@@ -37,6 +37,7 @@ class ThrottleTest {
             assertThat(Throttle.change(
                             key,
                             Optional.ofNullable(configured),
+                            Optional.empty(),
                             throttle(owned, replaced),
                             Optional.ofNullable(wanted)))
                     .isEqualTo(new Throttle.Change(Optional.ofNullable(after), throttle(ownedAfter, replacedAfter)));
@@ -60,6 +61,7 @@ class ThrottleTest {
         assertThat(Throttle.change(
                         Throttle.LEADER_REPLICAS,
                         Optional.ofNullable(configured),
+                        Optional.empty(),
                         throttle(owned, null),
                         Optional.ofNullable(wanted)))
                 .isEqualTo(new Throttle.Change(Optional.ofNullable(after), throttle(ownedAfter, null)));

@@ -27,7 +27,8 @@ record MoveCancellation(ClusterImage now, PlanHead head, Reassigner reassigner) 
         if (!reassigner.isCancellable(partition)) {
             return mayWait ? new Continues(Optional.empty()) : leave(partition);
         }
-        Optional<String> refusal = isForced ? revert(partition) : whyNotRevert(partition).or(() -> revert(partition));
+        Optional<String> refusal =
+                isForced ? revert(partition) : whyNotRevert(partition).or(() -> revert(partition));
         if (refusal.isEmpty()) {
             return new Ended(Optional.empty());
         }
@@ -55,10 +56,17 @@ record MoveCancellation(ClusterImage now, PlanHead head, Reassigner reassigner) 
     /** A reassignment to replicas that are in sync ends at once. With too few of them, only a new plan can choose the others. */
     private Result keepCopies(PartitionId partition) {
         Assignment assignment = now.assignment(partition);
-        Replicas inSync = assignment.origin().union(assignment.adding()).filter(now.state(partition).isr()::contains);
-        Replicas kept = Replicas.of(inSync.stream().limit(assignment.origin().size()).toArray());
-        if (now.state(partition).hasLeader() && kept.size() == assignment.origin().size() && reassigner.alter(partition, Optional.of(kept)).isOk()) {
-            return new Ended(Optional.of(partition + " has the replicas " + kept + " instead of " + assignment.origin() + ", because it needs its new copy."));
+        Replicas inSync = assignment
+                .origin()
+                .union(assignment.adding())
+                .filter(now.state(partition).isr()::contains);
+        Replicas kept =
+                Replicas.of(inSync.stream().limit(assignment.origin().size()).toArray());
+        if (now.state(partition).hasLeader()
+                && kept.size() == assignment.origin().size()
+                && reassigner.alter(partition, Optional.of(kept)).isOk()) {
+            return new Ended(Optional.of(partition + " has the replicas " + kept + " instead of " + assignment.origin()
+                    + ", because it needs its new copy."));
         }
         return leave(partition);
     }

@@ -1,12 +1,12 @@
 package io.regent.controller;
 
-import io.regent.metadata.Replicas;
 import io.regent.controller.event.PlanReadings;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
+import io.regent.metadata.Replicas;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -91,15 +91,17 @@ final class MoveSlots {
     /** A move that replaces a sick replica makes the cluster safer, and a broker that is being emptied says nothing about the others. */
     private Optional<String> overload(Move move) {
         Replicas isr = now.state(move.partition()).isr();
-        if (readings.lagging().isEmpty() || head.accepted().contains(PlanHead.Risk.OVERLOAD)
-                || move.removed().stream().anyMatch(id -> !isr.contains(id) || readings.lagging().containsKey(id))) {
+        if (readings.lagging().isEmpty()
+                || head.accepted().contains(PlanHead.Risk.OVERLOAD)
+                || move.removed().stream()
+                        .anyMatch(id -> !isr.contains(id) || readings.lagging().containsKey(id))) {
             return Optional.empty();
         }
         return readings.lagging().entrySet().stream()
                 .filter(lagging -> !head.emptied().contains(lagging.getKey()))
                 .findFirst()
-                .map(lagging -> "it is held back while ISRs shrink: broker " + lagging.getKey() + " fell behind in " + lagging.getValue()
-                        + " (resume --accept overload overrides this)");
+                .map(lagging -> "it is held back while ISRs shrink: broker " + lagging.getKey() + " fell behind in "
+                        + lagging.getValue() + " (resume --accept overload overrides this)");
     }
 
     private Optional<String> fullDisk(Move move) {
@@ -123,15 +125,17 @@ final class MoveSlots {
     void take(Move move) {
         active++;
         PartitionState state = now.state(move.partition());
-        move.added().without(state.isr()).stream().filter(id -> state.hasLeader() && now.isReplicaOnline(id, move.partition())).forEach(id -> {
-            sending.merge(state.leader(), 1, Integer::sum);
-            receiving.merge(id, 1, Integer::sum);
-            if (isLarge(move)) {
-                sendingLarge.merge(state.leader(), 1, Integer::sum);
-                receivingLarge.merge(id, 1, Integer::sum);
-            }
-            long copied = readings.logBytes(id, move.partition()).orElse(0L);
-            reservedBytes.merge(id, Math.max(0, readings.bytesOf(move) - copied), Long::sum);
-        });
+        move.added().without(state.isr()).stream()
+                .filter(id -> state.hasLeader() && now.isReplicaOnline(id, move.partition()))
+                .forEach(id -> {
+                    sending.merge(state.leader(), 1, Integer::sum);
+                    receiving.merge(id, 1, Integer::sum);
+                    if (isLarge(move)) {
+                        sendingLarge.merge(state.leader(), 1, Integer::sum);
+                        receivingLarge.merge(id, 1, Integer::sum);
+                    }
+                    long copied = readings.logBytes(id, move.partition()).orElse(0L);
+                    reservedBytes.merge(id, Math.max(0, readings.bytesOf(move) - copied), Long::sum);
+                });
     }
 }

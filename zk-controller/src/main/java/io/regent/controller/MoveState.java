@@ -1,15 +1,15 @@
 package io.regent.controller;
 
-import java.util.Set;
-import io.regent.metadata.PlanHead.Risk;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.PlanHead.Risk;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.Optional;
+import java.util.Set;
 
 /** Where one move of a plan stands, by the image alone. The executor acts on it, and commands show it. Pure. */
 public sealed interface MoveState {
@@ -54,14 +54,16 @@ public sealed interface MoveState {
         if (assignment.target().equals(move.to())) {
             return assignment.isReassigning() ? new Running(obstacle(move, image)) : arrived(assignment);
         }
-        if (assignment.isReassigning() && !(isStuck(partition, image) && assignment.origin().hasSameIds(move.from()))) {
+        if (assignment.isReassigning()
+                && !(isStuck(partition, image) && assignment.origin().hasSameIds(move.from()))) {
             return takenByOther(assignment);
         }
         Replicas replicas = assignment.origin();
         if (!replicas.hasSameIds(move.from()) && !replicas.hasSameIds(move.to())) {
             return new Skipped("its replicas are now " + replicas + ", not " + move.from());
         }
-        Optional<String> unsafe = accepted.contains(Risk.REFUSED_WRITES) ? Optional.empty() : whyUnsafe(move, assignment, image);
+        Optional<String> unsafe =
+                accepted.contains(Risk.REFUSED_WRITES) ? Optional.empty() : whyUnsafe(move, assignment, image);
         return unsafe.<MoveState>map(Skipped::new).orElseGet(() -> beforeStart(move, assignment, image));
     }
 
@@ -72,7 +74,8 @@ public sealed interface MoveState {
     /** Whether the partition has a reassignment that cannot end, because a replica of its target is offline. */
     static boolean isStuck(PartitionId partition, ClusterImage image) {
         Assignment assignment = image.assignment(partition);
-        return assignment.isReassigning() && !assignment.target().stream().allMatch(id -> image.isReplicaOnline(id, partition));
+        return assignment.isReassigning()
+                && !assignment.target().stream().allMatch(id -> image.isReplicaOnline(id, partition));
     }
 
     /** Why a running reassignment must not get this target: an added replica that is in sync may be what keeps the partition writable. */
@@ -80,9 +83,11 @@ public sealed interface MoveState {
         Assignment assignment = image.assignment(partition);
         Replicas isr = image.state(partition).isr();
         int left = isr.without(assignment.adding().without(target)).size();
-        int minIsr = Math.min(assignment.origin().size(), MinIsr.highest(assignment.replicas(), partition.topic(), image));
+        int minIsr =
+                Math.min(assignment.origin().size(), MinIsr.highest(assignment.replicas(), partition.topic(), image));
         return left < isr.size() && left < minIsr
-                ? Optional.of("it would leave fewer replicas in sync (" + left + ") than min.insync.replicas (" + minIsr + ")")
+                ? Optional.of("it would leave fewer replicas in sync (" + left + ") than min.insync.replicas (" + minIsr
+                        + ")")
                 : Optional.empty();
     }
 
@@ -97,9 +102,12 @@ public sealed interface MoveState {
     }
 
     private static Optional<String> whyUnsafe(Move move, Assignment assignment, ClusterImage image) {
-        int minIsr = MinIsr.highest(assignment.replicas().union(move.to()), move.partition().topic(), image);
+        int minIsr = MinIsr.highest(
+                assignment.replicas().union(move.to()), move.partition().topic(), image);
         return violatesMinIsr(assignment.origin(), move.to(), minIsr)
-                .or(() -> assignment.isReassigning() ? dropsNeededCopy(move.partition(), move.to(), image) : Optional.empty());
+                .or(() -> assignment.isReassigning()
+                        ? dropsNeededCopy(move.partition(), move.to(), image)
+                        : Optional.empty());
     }
 
     private static MoveState beforeStart(Move move, Assignment assignment, ClusterImage image) {
@@ -118,7 +126,7 @@ public sealed interface MoveState {
                         .findFirst())
                 .or(() -> obstacle(move, image))
                 .or(() -> RestartCheck.whyNotReassign(move.partition(), move.to(), image))
-.or(() -> assignment.origin().containsAll(move.to()) && !lagging.isEmpty()
+                .or(() -> assignment.origin().containsAll(move.to()) && !lagging.isEmpty()
                         ? Optional.of("the replica on broker " + lagging.get(0) + " is not in sync")
                         : Optional.empty());
         return reason.<MoveState>map(Blocked::new).orElseGet(Ready::new);
@@ -127,12 +135,13 @@ public sealed interface MoveState {
     /** Why this move would weaken or stop {@code acks=all}. Brokers cap the minimum at the number of replicas, the added ones included. */
     static Optional<String> violatesMinIsr(Replicas from, Replicas to, int minIsr) {
         if (to.size() < Math.min(minIsr, from.size())) {
-            return Optional.of(
-                    "it would have fewer replicas (" + to.size() + ") than min.insync.replicas (" + minIsr + ")");
+            return Optional.of("it would have fewer replicas (" + to.size() + ") than min.insync.replicas (" + minIsr
+                    + "); --accept refused-writes overrides this");
         }
         return from.size() < minIsr && !from.containsAll(to)
-                ? Optional.of("it has fewer replicas (" + from.size() + ") than min.insync.replicas (" + minIsr
-                        + "), so it would refuse acks=all during the copy; lower the topic's setting first with regent topic alter")
+                ? Optional.of(
+                        "it has fewer replicas (" + from.size() + ") than min.insync.replicas (" + minIsr
+                                + "), so it would refuse acks=all during the copy; lower the topic's setting first (regent topic alter), or give --accept refused-writes")
                 : Optional.empty();
     }
 

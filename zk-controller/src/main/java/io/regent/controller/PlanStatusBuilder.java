@@ -1,9 +1,5 @@
 package io.regent.controller;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.LinkedHashSet;
-import java.util.stream.Stream;
 import io.regent.controller.event.PlanReadings;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Move;
@@ -18,13 +14,17 @@ import io.regent.metadata.PlanStatus.Waiting;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Collects what one step of a plan finds into its {@link PlanStatus}. Used by one thread, for one step. */
 final class PlanStatusBuilder {
@@ -66,7 +66,7 @@ final class PlanStatusBuilder {
         this.skipped = last.skipped();
         this.bytesSettled = last.transfer().bytesSettled();
         this.firstSkipped = new ArrayList<>(last.firstSkipped());
- this.notes = new LinkedHashSet<>(last.notes());
+        this.notes = new LinkedHashSet<>(last.notes());
     }
 
     /** @param wasCopied false if the partition had its planned replicas before the plan came to it */
@@ -177,9 +177,20 @@ final class PlanStatusBuilder {
                 .sorted(Comparator.comparingInt(Waiting::moves).reversed())
                 .limit(phase.hasEnded() ? 0 : MAX_REASONS)
                 .toList();
-        boolean isStuck = (phase == Phase.RUNNING || phase == Phase.CANCELLING) && hasUnsettled && !hasAdvanced && !isCopying();
+        boolean isStuck =
+                (phase == Phase.RUNNING || phase == Phase.CANCELLING) && hasUnsettled && !hasAdvanced && !isCopying();
         return new PlanStatus(
-                phase, done, skipped, firstSkipped, running.size(), listed, reasons, transfer(phase), notes(phase), isStuck, phase.hasEnded() ? new TreeSet<>() : awaited);
+                phase,
+                done,
+                skipped,
+                firstSkipped,
+                running.size(),
+                listed,
+                reasons,
+                transfer(phase),
+                notes(phase),
+                isStuck,
+                phase.hasEnded() ? new TreeSet<>() : awaited);
     }
 
     private boolean isCopying() {
@@ -216,6 +227,6 @@ final class PlanStatusBuilder {
                 .filter(id -> phase == Phase.FINISHED && now.hostsAny(id))
                 .map(id -> "Broker " + id
                         + " still has replicas, which the plan did not cover or skipped. Plan again to empty it.");
- return Stream.concat(notes.stream(), notEmptied).toList();
+        return Stream.concat(notes.stream(), notEmptied).toList();
     }
 }

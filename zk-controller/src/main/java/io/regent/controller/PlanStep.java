@@ -12,7 +12,6 @@ import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanHead.Command;
 import io.regent.metadata.PlanProgress;
 import io.regent.metadata.PlanStatus.Phase;
-import io.regent.metadata.Replicas;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -110,7 +109,10 @@ final class PlanStep {
 
     /** The plan that this one has replaced may have left copies running. They are taken over at once, so that they stay throttled. */
     private void adoptReassignments(BitSet pending) {
-        int[] running = pending.stream().filter(this::isReassigning).limit(MoveSlots.MAX_ACTIVE).toArray();
+        int[] running = pending.stream()
+                .filter(this::isReassigning)
+                .limit(MoveSlots.MAX_ACTIVE)
+                .toArray();
         for (int index : running) {
             pending.clear(index);
             advance(index);
@@ -127,15 +129,20 @@ final class PlanStep {
         MoveState state = MoveState.of(move, now, head.accepted());
         Assignment assignment = now.assignment(move.partition());
         boolean isCancelled = head.command() == Command.CANCEL;
-        boolean isDiverted = !isCancelled && last.started().contains(index) && !assignment.target().equals(move.to());
-        boolean awaitsNewTarget = assignment.isReassigning() && (state instanceof MoveState.Ready || state instanceof MoveState.Blocked);
+        boolean isDiverted = !isCancelled
+                && last.started().contains(index)
+                && !assignment.target().equals(move.to());
+        boolean awaitsNewTarget =
+                assignment.isReassigning() && (state instanceof MoveState.Ready || state instanceof MoveState.Blocked);
         if (state instanceof MoveState.Blocked(String reason) && MoveState.isUnreadable(move.partition(), now)) {
             hold(index, reason);
         } else if (isDiverted && assignment.replicas().hasSameIds(move.from())) {
             handle(index, new MoveState.Skipped("another client has cancelled it"));
         } else if (isDiverted && awaitsNewTarget) {
             handle(index, MoveState.takenByOther(assignment));
-        } else if (isCancelled && assignment.isReassigning() && (awaitsNewTarget || state instanceof MoveState.Running)) {
+        } else if (isCancelled
+                && assignment.isReassigning()
+                && (awaitsNewTarget || state instanceof MoveState.Running)) {
             cancel(index);
         } else if (!(state instanceof MoveState.Ready)) {
             handle(index, state);
@@ -264,7 +271,7 @@ final class PlanStep {
     private void prepare(int index) {
         prepared.add(index);
         slots.prepare(moves.get(index));
- report.advanced();
+        report.advanced();
         report.waiting(moves.get(index), MoveSlots.WAITS_FOR_TURN);
     }
 
@@ -285,7 +292,8 @@ final class PlanStep {
     }
 
     private void cancel(int index) {
-        switch (new MoveCancellation(now, head, reassigner).cancel(moves.get(index).partition())) {
+        switch (new MoveCancellation(now, head, reassigner)
+                .cancel(moves.get(index).partition())) {
             case MoveCancellation.Ended(Optional<String> note) -> {
                 note.ifPresent(report::note);
                 reverted.add(index);

@@ -1,18 +1,18 @@
 package io.regent.controller;
 
 import io.regent.metadata.Assignment;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What would happen to partitions if some brokers stopped. Other brokers in maintenance count as stopped. A partition that these brokers do
@@ -67,9 +67,13 @@ public record RestartCheck(List<Risk> atRisk, List<Risk> neverSafe) {
         if (marked.isEmpty()) {
             return Optional.empty();
         }
-        int before = image.assignment(partition).origin().filter(id -> !image.marks().isInMaintenance(id)).size();
+        int before = image.assignment(partition)
+                .origin()
+                .filter(id -> !image.marks().isInMaintenance(id))
+                .size();
         return target.size() - marked.size() < Math.min(before, minIsr(partition, target, image))
-                ? Optional.of("it would depend on the brokers " + marked + ", which may stop until they leave maintenance")
+                ? Optional.of(
+                        "it would depend on the brokers " + marked + ", which may stop until they leave maintenance")
                 : Optional.empty();
     }
 
@@ -82,16 +86,21 @@ public record RestartCheck(List<Risk> atRisk, List<Risk> neverSafe) {
             return present;
         }
         Optional<Risk> ended = risk(partition, assignment.target(), assignment.target(), stopping, image);
-        Optional<Risk> cancelled = risk(partition, assignment.origin(), isr.without(assignment.adding()), stopping, image);
-        return Stream.of(present, ended, cancelled).flatMap(Optional::stream).min(Comparator.comparing(Risk::isUnavoidable));
+        Optional<Risk> cancelled =
+                risk(partition, assignment.origin(), isr.without(assignment.adding()), stopping, image);
+        return Stream.of(present, ended, cancelled)
+                .flatMap(Optional::stream)
+                .min(Comparator.comparing(Risk::isUnavoidable));
     }
 
-    private static Optional<Risk> risk(PartitionId partition, Replicas replicas, Replicas isr, Set<Integer> stopping, ClusterImage image) {
+    private static Optional<Risk> risk(
+            PartitionId partition, Replicas replicas, Replicas isr, Set<Integer> stopping, ClusterImage image) {
         Replicas running = isr.filter(id -> image.isReplicaOnline(id, partition));
         if (running.stream().noneMatch(stopping::contains)) {
             return Optional.empty();
         }
-        Replicas remaining = running.filter(id -> !stopping.contains(id) && !image.marks().isInMaintenance(id));
+        Replicas remaining =
+                running.filter(id -> !stopping.contains(id) && !image.marks().isInMaintenance(id));
         int minIsr = minIsr(partition, replicas, image);
         return remaining.size() < minIsr
                 ? Optional.of(new Risk(partition, replicas, isr, remaining, minIsr))

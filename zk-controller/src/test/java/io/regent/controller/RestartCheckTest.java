@@ -85,6 +85,17 @@ class RestartCheckTest {
                 .isEqualTo("safe");
     }
 
+    @ParameterizedTest
+    @CsvSource({"3 4, 1 2, 'at risk, offline'", "1 2, 1 2 3, 'at risk, offline'", "1 3, 1 2, safe"})
+    void countsBothOutcomesOfARunningReassignment(String stopping, String isr, String result) {
+        ClusterImage image = image(ids("1 2"), ids(isr), Map.of(), List.of(), Set.of())
+                .edit()
+                .putBroker(new BrokerRegistration(4, 4, List.of(), Optional.empty(), -1, Map.of(), 0, 5))
+                .setAssignment(PARTITION, Assignment.of(Replicas.of(1, 2)).reassignTo(Replicas.of(3, 4)))
+                .image();
+        assertThat(describe(RestartCheck.of(Set.copyOf(ids(stopping)), image))).isEqualTo(result);
+    }
+
     private static String describe(RestartCheck check) {
         return Stream.concat(
                         check.atRisk().stream().map(risk -> "at risk, " + loss(risk)),

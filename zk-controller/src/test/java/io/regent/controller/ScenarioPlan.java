@@ -1,8 +1,8 @@
 package io.regent.controller;
 
-import com.google.common.collect.Maps;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.regent.controller.decision.Throttles;
 import io.regent.controller.event.Event;
 import io.regent.controller.event.PlanReadings;
@@ -47,10 +47,12 @@ final class ScenarioPlan {
                 new Event.PlanObserved(image.operations()
                         .head()
                         .map(head -> head.withCommand(
-                                PlanHead.Command.valueOf(words.second().toUpperCase(Locale.ROOT))).withAccepted(words.contains("force") ? Set.of(PlanHead.Risk.values()) : Set.of())));
+                                        PlanHead.Command.valueOf(words.second().toUpperCase(Locale.ROOT)))
+                                .withAccepted(words.contains("force") ? Set.of(PlanHead.Risk.values()) : Set.of())));
             case "no-plan" -> new Event.PlanObserved(Optional.empty());
             case "step" ->
-                new Event.PlanStepDue(planId,
+                new Event.PlanStepDue(
+                        planId,
                         words.contains("unreadable") ? List.of() : moves,
                         readings(words),
                         words.contains("first") ? 0 : 1);
@@ -77,7 +79,8 @@ final class ScenarioPlan {
                         MOVE_BYTES))
                 .toList();
         return new Event.PlanObserved(Optional.of(new PlanHead(
-                planId, words.contains("healing") ? PlanHead.Origin.HEALING : PlanHead.Origin.OPERATOR,
+                planId,
+                words.contains("healing") ? PlanHead.Origin.HEALING : PlanHead.Origin.OPERATOR,
                 0,
                 moves.size(),
                 ids(words, "emptied"),
@@ -119,7 +122,9 @@ final class ScenarioPlan {
         if (words.has("stuck")) {
             assertThat(status.isStuck()).as("stuck").isEqualTo(Boolean.parseBoolean(words.text("stuck")));
             assertThat(status.awaited()).as("awaited").isEqualTo(ids(words, "awaited"));
-            assertThat(status.transfer().secondsLeft().isPresent()).as("has a time left").isEqualTo(words.contains("timed"));
+            assertThat(status.transfer().secondsLeft().isPresent())
+                    .as("has a time left")
+                    .isEqualTo(words.contains("timed"));
         }
         assertThat(progress.prepared()).as("prepared").isEqualTo(ids(words, "prepared"));
         assertThat(progress.started()).as("started").isEqualTo(ids(words, "started"));

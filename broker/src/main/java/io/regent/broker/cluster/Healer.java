@@ -1,12 +1,9 @@
 package io.regent.broker.cluster;
 
-import io.regent.broker.BrokerConfig;
-import io.regent.broker.RegentConfigs;
-import io.regent.metadata.Move;
-import io.regent.metadata.PlanHead;
-import java.util.List;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Sets;
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.RegentConfigs;
 import io.regent.controller.healing.Damage;
 import io.regent.controller.healing.HealingDecision;
 import io.regent.controller.healing.HealingPlans;
@@ -22,11 +19,14 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.HealingReport.Estimate;
 import io.regent.metadata.HealingReport.Verdict;
+import io.regent.metadata.Move;
 import io.regent.metadata.Plan;
+import io.regent.metadata.PlanHead;
 import io.regent.metadata.ZnodeCopy;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -59,7 +59,8 @@ public final class Healer implements AutoCloseable {
     private static final long DISKS_TIMEOUT_MS = 120_000;
 
     /** All that a plan depends on, apart from sizes. */
-    private record Inputs(Damage damage, BrokerMarks marks, SortedSet<Integer> brokers, boolean areDue, Optional<String> openPlanId) {
+    private record Inputs(
+            Damage damage, BrokerMarks marks, SortedSet<Integer> brokers, boolean areDue, Optional<String> openPlanId) {
         Inputs withOpenPlan(String id) {
             return new Inputs(damage, marks, brokers, areDue, Optional.of(id));
         }
@@ -146,14 +147,15 @@ public final class Healer implements AutoCloseable {
             isIdle = false;
             planned = Optional.empty();
             sincePlanning.reset().start();
- sinceElection.reset().start();
+            sinceElection.reset().start();
         }
         Damage damage = damage(image);
         if (isIdle && damage.dead().isEmpty()) {
             return;
         }
         Read read = znodes.read().thenCombine(znodes.readHealing(), Read::new).get();
-        if (HealingDecision.needsSettledTerm(read.before()) && sinceElection.elapsed().toMillis() < HealingDecision.SETTLE_MS) {
+        if (HealingDecision.needsSettledTerm(read.before())
+                && sinceElection.elapsed().toMillis() < HealingDecision.SETTLE_MS) {
             return;
         }
         // Unreadable marks may hide a broker in maintenance. The page and the commands name the znode.
@@ -197,18 +199,29 @@ public final class Healer implements AutoCloseable {
                 damage,
                 stored.marks(),
                 outcome.toPlan(),
-                outcome.isDue(), stored.openPlan().map(PlanHead::id));
+                outcome.isDue(),
+                stored.openPlan().map(PlanHead::id));
         if (mustPlan(inputs)) {
             // The controller may learn of a mark or a plan a moment later than this check.
             ClusterImage current = image.edit()
-                    .setOperations(image.operations().withMarks(stored.marks()).withHead(stored.head()).withProgress(stored.progress()))
+                    .setOperations(image.operations()
+                            .withMarks(stored.marks())
+                            .withHead(stored.head())
+                            .withProgress(stored.progress()))
                     .image();
-            List<Move> inherited = HealingPlans.inherited(znodes.unsettledMoves(stored).get(), current);
+            List<Move> inherited =
+                    HealingPlans.inherited(znodes.unsettledMoves(stored).get(), current);
             Proposal proposal = propose(current, inputs, inherited);
             Estimate estimate = HealingPlans.estimate(proposal, inputs.brokers());
             if (inputs.areDue() && !proposal.moves().isEmpty()) {
-                Plan plan = HealingPlans.plan(current, proposal, inherited, inputs.brokers(), settings, outcome.report().checkedMs());
- return startPlan(read, outcome.report(), new Planned(inputs, estimate), plan);
+                Plan plan = HealingPlans.plan(
+                        current,
+                        proposal,
+                        inherited,
+                        inputs.brokers(),
+                        settings,
+                        outcome.report().checkedMs());
+                return startPlan(read, outcome.report(), new Planned(inputs, estimate), plan);
             }
             planned = Optional.of(new Planned(inputs, estimate));
         }
@@ -249,20 +262,23 @@ public final class Healer implements AutoCloseable {
             throws InterruptedException, ExecutionException {
         planned = Optional.empty();
         Inputs inputs = made.inputs();
-        // Planning takes time, in which brokers may return or die. Replicas may move too, and under an open plan they keep moving.
+        // Planning takes time, in which brokers may return or die. Replicas may move too, and under an open plan they
+        // keep moving.
         Damage latest = damage(node.status().image());
-        boolean isCurrent = inputs.openPlanId().isPresent() ? latest.hasSameBrokers(inputs.damage()) : latest.equals(inputs.damage());
+        boolean isCurrent = inputs.openPlanId().isPresent()
+                ? latest.hasSameBrokers(inputs.damage())
+                : latest.equals(inputs.damage());
         if (!isStillActive() || !isCurrent) {
             return false;
         }
-        HealingReport next = report.replace(Verdict.DUE, Verdict.HEALING)
-                .withEstimate(Optional.of(made.estimate()));
+        HealingReport next = report.replace(Verdict.DUE, Verdict.HEALING).withEstimate(Optional.of(made.estimate()));
         boolean isStored = znodes.startHealing(read.operations(), plan, read.report(), next)
                 .get();
         if (isStored) {
             // If this plan gets stuck, the same inputs would only give it again.
             planned = Optional.of(new Planned(inputs.withOpenPlan(plan.head().id()), made.estimate()));
-            inputs.openPlanId().ifPresent(id -> LOG.warn("Healing replaces plan {}, and takes over its remaining moves", id));
+            inputs.openPlanId()
+                    .ifPresent(id -> LOG.warn("Healing replaces plan {}, and takes over its remaining moves", id));
             LOG.warn(
                     "Healing starts plan {} for the offline replicas of brokers {}: {} moves, at {} bytes per second",
                     plan.head().id(),
@@ -294,7 +310,8 @@ public final class Healer implements AutoCloseable {
         next.dead().forEach((id, broker) -> {
             if (!before.brokers(broker.verdict()).contains(id)) {
                 LOG.info(
-                        "Healing: {} {} with {} replicas has been dead since {}; {}", broker.isDirectory() ? "a log directory of broker" : "broker",
+                        "Healing: {} {} with {} replicas has been dead since {}; {}",
+                        broker.isDirectory() ? "a log directory of broker" : "broker",
                         id,
                         broker.replicas(),
                         Instant.ofEpochMilli(broker.sinceMs()),

@@ -74,6 +74,7 @@ final class DataChecks {
                     .flatMap(key -> Throttle.change(
                             key,
                             Optional.ofNullable(topic.config().get(key)),
+                            Optional.empty(),
                             Optional.ofNullable(owned.get(key)),
                             Optional.empty())
                             .configured()

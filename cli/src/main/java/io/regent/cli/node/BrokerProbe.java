@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -27,6 +28,8 @@ import org.apache.kafka.common.requests.RequestHeader;
  * closed.
  */
 public final class BrokerProbe implements AutoCloseable {
+    private static final int PRODUCE_VERSION_OF_KAFKA_3_7 = 10;
+
     /** The highest version that every Kafka since 2.1 supports. */
     private static final short METADATA_VERSION = 7;
 
@@ -147,5 +150,14 @@ public final class BrokerProbe implements AutoCloseable {
     @Override
     public void close() throws IOException {
         connection.close();
+    }
+
+    /** Whether the broker requires no more in-sync replicas than a partition has. That came with Kafka 3.7, as did version 10 of Produce. */
+    public boolean capsMinIsr() throws IOException {
+        short version = 0;
+        ApiVersionsResponse offered = (ApiVersionsResponse)
+                send(ApiKeys.API_VERSIONS, version, new ApiVersionsRequest.Builder().build(version));
+        ApiVersion produce = offered.apiVersion(ApiKeys.PRODUCE.id);
+        return produce == null || produce.maxVersion() >= PRODUCE_VERSION_OF_KAFKA_3_7;
     }
 }

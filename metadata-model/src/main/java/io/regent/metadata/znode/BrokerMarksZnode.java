@@ -4,6 +4,7 @@ import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Replicas;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** {@code /regent/marks}: the brokers in maintenance and the drained ones. Commands write it, with a check of its version. */
 public final class BrokerMarksZnode {
@@ -21,6 +22,9 @@ public final class BrokerMarksZnode {
                 json.writeNumberField("since", mark.getValue());
             });
             Fields.write(json, "drained", Replicas.of(marks.drained()));
+            if (!marks.leftMaintenance().isEmpty()) {
+                Fields.write(json, "left_maintenance", Replicas.of(marks.leftMaintenance()));
+            }
         });
     }
 
@@ -30,6 +34,9 @@ public final class BrokerMarksZnode {
         for (Tree mark : tree.objects("maintenance")) {
             maintenance.put(mark.integer("id"), mark.number("since"));
         }
-        return new BrokerMarks(maintenance, tree.ids("drained"));
+        return new BrokerMarks(
+                maintenance,
+                tree.ids("drained"),
+                tree.has("left_maintenance") ? tree.ids("left_maintenance") : new TreeSet<>());
     }
 }

@@ -32,7 +32,7 @@ public final class HealingZnode {
                 json.writeNumberField("due", broker.dueMs());
                 json.writeNumberField("replicas", broker.replicas());
                 Fields.write(json, "verdict", broker.verdict());
- json.writeBooleanField("directory", broker.isDirectory());
+                json.writeBooleanField("directory", broker.isDirectory());
             });
             if (report.estimate().isPresent()) {
                 Estimate estimate = report.estimate().get();
@@ -59,7 +59,8 @@ public final class HealingZnode {
                             each.number("delay_from"),
                             each.number("due"),
                             each.integer("replicas"),
-                            each.constant("verdict", Verdict.class), each.optionalFlag("directory")));
+                            each.constant("verdict", Verdict.class),
+                            each.optionalFlag("directory")));
         }
         Optional<Estimate> estimate =
                 tree.has("estimate") ? Optional.of(estimate(tree.object("estimate"))) : Optional.empty();

@@ -1,6 +1,5 @@
 package io.regent.metadata.znode;
 
-import java.util.TreeSet;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanProgress;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
+import java.util.TreeSet;
 
 /** {@code /regent/progress}: the progress and status of the last plan that a controller has begun. Only the controller writes it. */
 public final class PlanProgressZnode {
@@ -112,6 +112,8 @@ public final class PlanProgressZnode {
                 running,
                 waiting,
                 transfer,
-                tree.texts("notes"), tree.optionalFlag("stuck"), tree.has("awaited") ? tree.ids("awaited") : new TreeSet<>());
+                tree.texts("notes"),
+                tree.optionalFlag("stuck"),
+                tree.has("awaited") ? tree.ids("awaited") : new TreeSet<>());
     }
 }

@@ -1,14 +1,14 @@
 package io.regent.metadata.znode;
 
-import java.util.Set;
-import java.util.EnumSet;
-import java.util.Locale;
 import io.regent.metadata.Move;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -85,7 +85,9 @@ public final class PlanZnodes {
                 tree.ids("emptied"),
                 tree.constant("command", PlanHead.Command.class),
                 tree.optionalNumber("bytes_per_second"),
-                tree.integer("moves_per_broker"), accepted, tree.optionalText("continues"));
+                tree.integer("moves_per_broker"),
+                accepted,
+                tree.optionalText("continues"));
     }
 
     private static String fieldOf(PlanHead.Risk risk) {

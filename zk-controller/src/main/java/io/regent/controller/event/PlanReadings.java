@@ -1,14 +1,14 @@
 package io.regent.controller.event;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.Collections;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What a step of a plan knows besides the image: whatever takes a clock or a query. Immutable.
@@ -19,7 +19,10 @@ import java.util.Set;
  * @param bytesPerSecond what all moves together have copied recently
  */
 public record PlanReadings(
-        Map<Integer, BrokerDisks> disks, SortedMap<Integer, PartitionId> lagging, Set<PartitionId> stalled, long bytesPerSecond) {
+        Map<Integer, BrokerDisks> disks,
+        SortedMap<Integer, PartitionId> lagging,
+        Set<PartitionId> stalled,
+        long bytesPerSecond) {
 
     public static final PlanReadings NONE = new PlanReadings(Map.of(), new TreeMap<>(), Set.of(), 0);
 

@@ -1,10 +1,10 @@
 package io.regent.controller.healing;
 
-import io.regent.metadata.Operations;
-import io.regent.metadata.PartitionId;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.Operations;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicImage;
 import java.util.Objects;
 import java.util.Set;
@@ -61,7 +61,8 @@ public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> 
             }
             for (int number = 0; number < topic.partitionCount(); number++) {
                 Assignment assignment = topic.assignment(number);
-                if (assignment.replicas().contains(id) && !image.isReplicaOnline(id, new PartitionId(topic.name(), number))) {
+                if (assignment.replicas().contains(id)
+                        && !image.isReplicaOnline(id, new PartitionId(topic.name(), number))) {
                     replicas++;
                     digest = Objects.hash(
                             digest,

@@ -52,7 +52,8 @@ public record HealingDecision(
     public record Outcome(HealingReport report, SortedSet<Integer> toPlan, Optional<String> cancelReason) {
         /** Whether the plan for {@link #toPlan} is to run, and to replace the open one if there is one. */
         public boolean isDue() {
-            return !toPlan.isEmpty() && report.brokers(Verdict.DUE, Verdict.HEALING).containsAll(toPlan);
+            return !toPlan.isEmpty()
+                    && report.brokers(Verdict.DUE, Verdict.HEALING).containsAll(toPlan);
         }
     }
 
@@ -61,7 +62,8 @@ public record HealingDecision(
         damage.dead().forEach((id, loss) -> dead.put(id, judge(id, loss)));
         HealingReport report = new HealingReport(settings.enabled(), controllerEpoch, nowMs, dead, Optional.empty());
         // A plan that has taken over an operator's moves runs to its end.
-        Optional<String> cancelReason = runningHealing().filter(plan -> plan.continues().isEmpty()).flatMap(this::cancelReason);
+        Optional<String> cancelReason =
+                runningHealing().filter(plan -> plan.continues().isEmpty()).flatMap(this::cancelReason);
         // A plan that healing cancels itself does not postpone the next one.
         return new Outcome(
                 cancelReason.isPresent() ? report.replace(Verdict.HEALING, Verdict.PLAN_OPEN) : report,
@@ -87,8 +89,10 @@ public record HealingDecision(
     private DeadBroker judge(int id, Damage.Loss loss) {
         boolean isDirectory = damage.live().contains(id);
         Optional<DeadBroker> known = Optional.ofNullable(before.dead().get(id))
-                .filter(broker -> broker.epoch() == loss.epoch() && broker.isDirectory() == isDirectory && wasWatched());
-        boolean wasHealing = known.filter(broker -> broker.verdict() == Verdict.HEALING).isPresent();
+                .filter(broker ->
+                        broker.epoch() == loss.epoch() && broker.isDirectory() == isDirectory && wasWatched());
+        boolean wasHealing =
+                known.filter(broker -> broker.verdict() == Verdict.HEALING).isPresent();
         boolean hasFailed = wasHealing && hasPlanFailed();
         long sinceMs = known.map(DeadBroker::sinceMs).orElse(nowMs);
         long delayFromMs = hasFailed
@@ -98,9 +102,17 @@ public record HealingDecision(
         boolean isPostponed = hasFailed
                 || known.filter(broker -> broker.verdict() == Verdict.POSTPONED).isPresent();
         // A plan does not empty a broker with a failed directory, so only the report says that it covers one.
-        boolean isInPlan = runningHealing().filter(plan -> isDirectory ? wasHealing : plan.emptied().contains(id)).isPresent();
+        boolean isInPlan = runningHealing()
+                .filter(plan -> isDirectory ? wasHealing : plan.emptied().contains(id))
+                .isPresent();
         return new DeadBroker(
-                loss.epoch(), sinceMs, delayFromMs, dueMs, loss.replicas(), verdict(id, dueMs, isPostponed, isInPlan), isDirectory);
+                loss.epoch(),
+                sinceMs,
+                delayFromMs,
+                dueMs,
+                loss.replicas(),
+                verdict(id, dueMs, isPostponed, isInPlan),
+                isDirectory);
     }
 
     /** Apache Kafka's controller records no broker epochs, so a broker may have been back unnoticed during its term. */
@@ -147,13 +159,17 @@ public record HealingDecision(
 
     /** The limit guards against an outage or a cut network. A failed directory is neither, since its own broker reports it. */
     private boolean areTooManyDead() {
-        long dead = damage.dead().keySet().stream().filter(id -> !damage.live().contains(id)).count();
+        long dead = damage.dead().keySet().stream()
+                .filter(id -> !damage.live().contains(id))
+                .count();
         return dead > settings.maxDeadBrokers() || dead >= damage.liveHosts();
     }
 
     /** Healing may replace its own plan, and any plan that is stuck. An operator's pause is respected. */
     private boolean givesWay(PlanHead plan) {
-        return settings.enabled() && plan.command() != PlanHead.Command.PAUSE && (runningHealing().isPresent() || isStuck(plan));
+        return settings.enabled()
+                && plan.command() != PlanHead.Command.PAUSE
+                && (runningHealing().isPresent() || isStuck(plan));
     }
 
     private boolean isStuck(PlanHead plan) {
@@ -194,8 +210,11 @@ public record HealingDecision(
         }
         if (openPlan().isPresent()) {
             // A stuck healing plan may lack partitions that have got a leader since it was made.
-            boolean mayGain = !report.brokers(Verdict.DUE).isEmpty() || isStuck(openPlan().get());
-            return mayGain && givesWay(openPlan().get()) && !areTooManyDead() ? report.brokers(Verdict.DUE, Verdict.HEALING) : new TreeSet<>();
+            boolean mayGain =
+                    !report.brokers(Verdict.DUE).isEmpty() || isStuck(openPlan().get());
+            return mayGain && givesWay(openPlan().get()) && !areTooManyDead()
+                    ? report.brokers(Verdict.DUE, Verdict.HEALING)
+                    : new TreeSet<>();
         }
         SortedSet<Integer> due = report.brokers(Verdict.DUE, Verdict.DISABLED);
         return due.isEmpty() ? report.brokers(Verdict.DELAYED, Verdict.POSTPONED) : due;

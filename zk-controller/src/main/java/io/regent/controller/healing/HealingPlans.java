@@ -1,29 +1,29 @@
 package io.regent.controller.healing;
 
-import io.regent.metadata.Move;
-import io.regent.metadata.Assignment;
-import io.regent.metadata.PartitionId;
-import io.regent.controller.MoveState;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.regent.controller.MoveState;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import io.regent.controller.plan.Planner;
 import io.regent.controller.plan.Proposal;
+import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.HealingReport;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.Plan;
 import io.regent.metadata.PlanHead;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 
 /** Computes the plans of healing, and their summaries. Pure functions. */
 public final class HealingPlans {
@@ -34,8 +34,11 @@ public final class HealingPlans {
 
     /** Those of the open plan's unsettled moves that a plan which replaces it takes over. */
     public static List<Move> inherited(List<Move> unsettled, ClusterImage image) {
-        Set<PlanHead.Risk> accepted = image.operations().openPlan().map(PlanHead::accepted).orElse(Set.of());
-        return unsettled.stream().filter(move -> isOutstanding(move, image, accepted)).toList();
+        Set<PlanHead.Risk> accepted =
+                image.operations().openPlan().map(PlanHead::accepted).orElse(Set.of());
+        return unsettled.stream()
+                .filter(move -> isOutstanding(move, image, accepted))
+                .toList();
     }
 
     private static boolean isOutstanding(Move move, ClusterImage image, Set<PlanHead.Risk> accepted) {
@@ -50,7 +53,8 @@ public final class HealingPlans {
      *
      * @param inherited moves that count as made. The result has those of them that need a new target
      */
-    public static Proposal propose(ClusterImage image, Map<Integer, BrokerDisks> disks, Set<Integer> brokers, List<Move> inherited) {
+    public static Proposal propose(
+            ClusterImage image, Map<Integer, BrokerDisks> disks, Set<Integer> brokers, List<Move> inherited) {
         Layout all = Layout.of(image, disks).intending(inherited);
         Layout layout = all.with(Sets.difference(inState(all, Layout.State.DEAD), brokers), Layout.State.ABSENT)
                 .with(inState(all, Layout.State.DRAINED), Layout.State.FROZEN)
@@ -73,19 +77,29 @@ public final class HealingPlans {
     }
 
     /** The plan with the proposed moves and the other inherited ones. It replaces the open plan of the image, if there is one. */
-    public static Plan plan(ClusterImage image, Proposal proposal, List<Move> inherited, SortedSet<Integer> brokers, HealingSettings settings, long nowMs) {
+    public static Plan plan(
+            ClusterImage image,
+            Proposal proposal,
+            List<Move> inherited,
+            SortedSet<Integer> brokers,
+            HealingSettings settings,
+            long nowMs) {
         SortedMap<PartitionId, Move> moves = new TreeMap<>();
         Iterables.concat(inherited, proposal.moves()).forEach(move -> moves.put(move.partition(), move));
-        Optional<PlanHead> replaced = image.operations().openPlan().filter(open -> open.command() != PlanHead.Command.CANCEL);
+        Optional<PlanHead> replaced =
+                image.operations().openPlan().filter(open -> open.command() != PlanHead.Command.CANCEL);
         PlanHead head = new PlanHead(
                 "healing-" + nowMs,
                 PlanHead.Origin.HEALING,
                 nowMs,
                 moves.size(),
- Sets.filter(brokers, id -> !image.isLive(id)),
+                Sets.filter(brokers, id -> !image.isLive(id)),
                 PlanHead.Command.RUN,
                 OptionalLong.of(settings.bytesPerSecond()),
-                PlanHead.DEFAULT_MOVES_PER_BROKER, replaced.map(PlanHead::accepted).orElse(Set.of()), replaced.flatMap(open -> open.origin() == PlanHead.Origin.OPERATOR ? Optional.of(open.id()) : open.continues()));
+                PlanHead.DEFAULT_MOVES_PER_BROKER,
+                replaced.map(PlanHead::accepted).orElse(Set.of()),
+                replaced.flatMap(
+                        open -> open.origin() == PlanHead.Origin.OPERATOR ? Optional.of(open.id()) : open.continues()));
         return new Plan(head, List.copyOf(moves.values()));
     }
 }

@@ -1,7 +1,5 @@
 package io.regent.controller.loop;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
 import com.google.common.collect.Maps;
 import io.regent.controller.decision.Decision;
 import io.regent.controller.decision.Reason;
@@ -12,13 +10,12 @@ import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PlanStatus;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Turns what happens during a plan over time into {@link PlanReadings}. Used by the loop only, for one plan in one term. */
@@ -44,7 +41,7 @@ final class PlanMonitor {
     private Map<PartitionId, Sample> smallestGaps = new HashMap<>();
 
     /** The last removal of each broker from an ISR. */
- private final SortedMap<Integer, Shrink> shrinks = new TreeMap<>();
+    private final SortedMap<Integer, Shrink> shrinks = new TreeMap<>();
 
     void reported(int brokerId, BrokerDisks reported) {
         disks.put(brokerId, reported);
@@ -78,10 +75,16 @@ final class PlanMonitor {
             }
         }
         // An old leader's state is in the image before the step, so only the missing replicas show a shrink.
-        decision.followUps().statesToAnnounce().forEach(partition ->
-            after.assignment(partition).origin().without(after.state(partition).isr()).stream()
-                    .filter(id -> after.isReplicaOnline(id, partition))
-                    .forEach(id -> removed.put(id, partition)));
+        decision.followUps()
+                .statesToAnnounce()
+                .forEach(
+                        partition -> after
+                                .assignment(partition)
+                                .origin()
+                                .without(after.state(partition).isr())
+                                .stream()
+                                .filter(id -> after.isReplicaOnline(id, partition))
+                                .forEach(id -> removed.put(id, partition)));
         return removed;
     }
 
@@ -104,10 +107,7 @@ final class PlanMonitor {
                 .collect(Collectors.toSet());
         shrinks.values().removeIf(shrink -> nowMs - shrink.atMs() >= HOLD_MS);
         return new PlanReadings(
-                disks,
-                Maps.transformValues(shrinks, Shrink::partition),
-                stalled,
-                bytesPerSecond(nowMs));
+                disks, Maps.transformValues(shrinks, Shrink::partition), stalled, bytesPerSecond(nowMs));
     }
 
     private long bytesPerSecond(long nowMs) {

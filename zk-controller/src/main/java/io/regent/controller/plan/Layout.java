@@ -1,10 +1,13 @@
 package io.regent.controller.plan;
 
+import com.google.common.collect.Maps;
 import io.regent.controller.MinIsr;
+import io.regent.controller.MoveState;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
@@ -21,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -52,6 +56,8 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
      * @param isr all replicas if that is not known
      * @param bytes of its largest replica; 0 if that is not known
      * @param pinned why it cannot be moved, such as "it is being reassigned"; its replicas still count
+     * @param origin the replicas from which a move starts. They differ from {@code replicas} while it is being reassigned
+     * @param offline the live brokers on which its replica is in a failed log directory
      */
     public record Partition(
             PartitionId id,
@@ -60,7 +66,43 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
             Replicas isr,
             int minIsr,
             long bytes,
-            Optional<String> pinned) {}
+            Optional<String> pinned,
+            Replicas origin,
+            Replicas offline) {
+
+        /** A partition that is not being reassigned, and has no replica in a failed directory. */
+        public Partition(
+                PartitionId id,
+                TopicId topicId,
+                Replicas replicas,
+                Replicas isr,
+                int minIsr,
+                long bytes,
+                Optional<String> pinned) {
+            this(id, topicId, replicas, isr, minIsr, bytes, pinned, replicas, Replicas.NONE);
+        }
+
+        public Partition withBytes(long next) {
+            return new Partition(id, topicId, replicas, isr, minIsr, next, pinned, origin, offline);
+        }
+
+        public Partition withMinIsr(int next) {
+            return new Partition(id, topicId, replicas, isr, next, bytes, pinned, origin, offline);
+        }
+
+        public Partition withOffline(Replicas next) {
+            return new Partition(id, topicId, replicas, isr, minIsr, bytes, pinned, origin, next);
+        }
+
+        private Partition pinnedBecause(String reason) {
+            return new Partition(
+                    id, topicId, replicas, isr, minIsr, bytes, pinned.or(() -> Optional.of(reason)), origin, offline);
+        }
+
+        private Partition after(Move move) {
+            return new Partition(id, topicId, move.to(), isr, minIsr, bytes, pinned, move.from(), offline);
+        }
+    }
 
     public Layout {
         brokers = Collections.unmodifiableSortedMap(new TreeMap<>(brokers));
@@ -120,7 +162,7 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
                 .max()
                 .orElse(0);
         Optional<String> pinned = Optional.empty();
-        if (assignment.isReassigning()) {
+        if (assignment.isReassigning() && !MoveState.isStuck(id, image)) {
             pinned = Optional.of("it is being reassigned");
         } else if (!image.isLive(state.leader())) {
             pinned = Optional.of("it has no leader to copy from");
@@ -132,7 +174,9 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
                 state.isr(),
                 MinIsr.highest(assignment.replicas(), topic.name(), image),
                 bytes,
-                pinned);
+                pinned,
+                assignment.origin(),
+                assignment.replicas().filter(broker -> image.isLive(broker) && !image.isReplicaOnline(broker, id)));
     }
 
     /** The same layout with these brokers in another state. */
@@ -141,5 +185,28 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
         next.replaceAll(
                 (id, broker) -> ids.contains(id) ? new Broker(broker.rack(), state, broker.roomBytes()) : broker);
         return new Layout(next, partitions, hasSizes);
+    }
+
+    /** The layout once these moves are made. A move that the planner makes for one of their partitions takes its place. */
+    public Layout intending(List<Move> moves) {
+        Map<PartitionId, Move> byPartition = Maps.uniqueIndex(moves, Move::partition);
+        SortedMap<Integer, Broker> next = new TreeMap<>(brokers);
+        Broker dead = new Broker(Optional.empty(), State.DEAD, OptionalLong.empty());
+        moves.forEach(move -> move.to().union(move.from()).stream().forEach(id -> next.putIfAbsent(id, dead)));
+        return new Layout(next, partitions, hasSizes)
+                .withEach(each -> byPartition.containsKey(each.id()) ? each.after(byPartition.get(each.id())) : each);
+    }
+
+    /** The same layout, in which the failed directories of these brokers are expected back. Their partitions stay as they are. */
+    public Layout keepingOffline(Set<Integer> ids) {
+        return withEach(each -> each.offline().stream()
+                        .anyMatch(id -> ids.contains(id) && each.replicas().contains(id))
+                ? each.pinnedBecause("one of its log directories has failed, and is not due yet")
+                        .withOffline(each.offline().filter(id -> !ids.contains(id)))
+                : each);
+    }
+
+    public Layout withEach(UnaryOperator<Partition> change) {
+        return new Layout(brokers, partitions.stream().map(change).toList(), hasSizes);
     }
 }

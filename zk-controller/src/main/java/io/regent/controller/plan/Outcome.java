@@ -68,12 +68,15 @@ final class Outcome {
         if (differs) {
             int[] ids = new int[planned.length];
             Arrays.setAll(ids, i -> brokers.id(planned[i]));
-            moves.add(new Move(partition.id(), partition.topicId(), partition.replicas(), Replicas.of(ids), size));
+            moves.add(new Move(partition.id(), partition.topicId(), partition.origin(), Replicas.of(ids), size));
         }
     }
 
     private int sender(Layout.Partition partition) {
-        Replicas live = partition.replicas().filter(id -> brokers.state(brokers.numberOf(id)) != Layout.State.DEAD);
+        Replicas live = partition
+                .origin()
+                .union(partition.replicas())
+                .filter(id -> brokers.state(brokers.numberOf(id)) != Layout.State.DEAD);
         Replicas inSync = live.filter(partition.isr()::contains);
         return brokers.numberOf(inSync.isEmpty() ? live.get(0) : inSync.get(0));
     }

@@ -3,6 +3,8 @@ package io.regent.controller.plan;
 import io.regent.controller.plan.Proposal.BrokerChange;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -22,6 +24,17 @@ public final class Planner {
         if (goal.replicationFactor().orElse(1) < 1) {
             throw new IllegalArgumentException("the replication factor must be at least 1");
         }
+        if (goal.countsOtherTopics()) {
+            return planAll(layout, goal);
+        }
+        Map<Boolean, List<Layout.Partition>> bySelection = layout.partitions().stream()
+                .collect(Collectors.partitioningBy(
+                        partition -> goal.topics().test(partition.id().topic())));
+        return planAll(new Layout(layout.brokers(), bySelection.get(true), layout.hasSizes()), goal)
+                .withLoadOf(bySelection.get(false));
+    }
+
+    private static Proposal planAll(Layout layout, Goal goal) {
         Brokers brokers = new Brokers(layout.brokers());
         List<Layout.Partition> partitions = layout.partitions();
         boolean bySize = goal.measure() == Goal.Measure.SIZE && layout.hasSizes();
@@ -34,8 +47,8 @@ public final class Planner {
                     + " is treated as a rack of its own; set broker.rack on all brokers or on none.");
         }
 
-        Slots slots =
-                new Slots(brokers, partitions, Math.min(goal.replicationFactor().orElse(0), brokers.count()));
+        Slots slots = new Slots(
+                brokers, partitions, Math.min(goal.replicationFactor().orElse(0), brokers.count()), goal.onlyNeeded());
         BitSet reorderable = new Repair(slots, partitions, goal, bySize, problems).run();
         Bounds forced = Bounds.copiedBy(slots);
         Outcome outcome;

@@ -2,8 +2,10 @@ package io.regent.controller.plan;
 
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The planner's result. Immutable.
@@ -22,10 +24,18 @@ public record Proposal(
         List<Problem> problems) {
 
     /** @param leaders the partitions that prefer this broker */
-    public record Load(int replicas, int leaders, long bytes) {}
+    public record Load(int replicas, int leaders, long bytes) {
+        private Load plus(Load other) {
+            return new Load(replicas + other.replicas, leaders + other.leaders, bytes + other.bytes);
+        }
+    }
 
     /** @param bytesSent as the present preferred leader, or first live member of the ISR, of the partitions that are copied */
-    public record BrokerChange(Load before, Load after, long bytesReceived, long bytesSent) {}
+    public record BrokerChange(Load before, Load after, long bytesReceived, long bytesSent) {
+        private BrokerChange plus(Load unmoved) {
+            return new BrokerChange(before.plus(unmoved), after.plus(unmoved), bytesReceived, bytesSent);
+        }
+    }
 
     /**
      * @param message a sentence with the cause, and the remedy if there is one
@@ -33,6 +43,18 @@ public record Proposal(
      * @param leavesGoalUnmet whether a broker is not emptied, or the replication factor is not reached
      */
     public record Problem(String message, List<PartitionId> partitions, boolean leavesGoalUnmet) {}
+
+    /** The same moves, with these partitions added to the load of their brokers before and after. */
+    Proposal withLoadOf(List<Layout.Partition> unmoved) {
+        SortedMap<Integer, BrokerChange> all = new TreeMap<>(brokers);
+        for (Layout.Partition partition : unmoved) {
+            for (int i = 0; i < partition.replicas().size(); i++) {
+                Load replica = new Load(1, i == 0 ? 1 : 0, partition.bytes());
+                all.computeIfPresent(partition.replicas().get(i), (id, change) -> change.plus(replica));
+            }
+        }
+        return new Proposal(moves, Collections.unmodifiableSortedMap(all), copiesBound, bytesBound, problems);
+    }
 
     public long copies() {
         return moves.stream().mapToLong(move -> move.added().size()).sum();

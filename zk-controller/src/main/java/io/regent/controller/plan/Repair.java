@@ -2,6 +2,7 @@ package io.regent.controller.plan;
 
 import io.regent.controller.MoveState;
 import io.regent.controller.plan.Layout.State;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,6 +10,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
@@ -45,7 +47,7 @@ final class Repair {
             if (p == 0 || !topic.equals(partitions.get(p - 1).id().topic())) {
                 isSelected = goal.topics().test(topic);
             }
-            if (isSelected && (!goal.onlyEmptying() || mustLeave(p)) && admit(p)) {
+            if (isSelected && (!goal.onlyNeeded() || mustChange(p)) && admit(p)) {
                 if (mustChange(p) || sharesRack(p)) {
                     toPlace.add(p);
                 } else {
@@ -72,7 +74,12 @@ final class Repair {
     }
 
     private boolean mustLeave(int p) {
-        return countIn(p, State.DRAINED) + countIn(p, State.DEAD) > 0;
+        return countIn(p, State.DRAINED) + countIn(p, State.DEAD) > 0 || hasFailedDirectory(p);
+    }
+
+    private boolean hasFailedDirectory(int p) {
+        Layout.Partition partition = partitions.get(p);
+        return !partition.offline().isEmpty() && partition.offline().stream().anyMatch(partition.replicas()::contains);
     }
 
     private boolean mustChange(int p) {
@@ -92,7 +99,7 @@ final class Repair {
     private boolean admit(int p) {
         Optional<String> reason = partitions.get(p).pinned().or(() -> unavailable(p));
         if (reason.isEmpty()) {
-            reorderable.set(p, !goal.onlyEmptying() && !mustLeave(p));
+            reorderable.set(p, !goal.onlyNeeded() && !mustLeave(p));
             reason = tooFewBrokers(p).or(() -> unsafe(p));
         }
         reason.ifPresent(text -> report(p, "cannot be moved", text));
@@ -104,12 +111,22 @@ final class Repair {
             return Optional.of("one of its brokers is down for maintenance; plan again when it is back");
         }
         return countIn(p, State.DEAD) == slots.originCount(p)
+                        && partitions
+                                .get(p)
+                                .replicas()
+                                .containsAll(partitions.get(p).origin())
                 ? Optional.of("it has no live replica to copy from; start one of its brokers")
                 : Optional.empty();
     }
 
     private Optional<String> tooFewBrokers(int p) {
-        int available = brokers.live().length + countIn(p, State.FROZEN);
+        int available = brokers.live().length
+                + countIn(p, State.FROZEN)
+                - partitions
+                        .get(p)
+                        .offline()
+                        .filter(id -> brokers.mayKeep(brokers.numberOf(id)))
+                        .size();
         return factor(p) > available
                 ? Optional.of("it needs " + factor(p) + " brokers, but only " + available
                         + " can hold it; add brokers or choose a lower replication factor")
@@ -128,7 +145,7 @@ final class Repair {
 
     private void report(int p, String unchanged, String reason) {
         String outcome = mustLeave(p)
-                ? "cannot leave drained or dead brokers"
+                ? "cannot leave " + (hasFailedDirectory(p) ? "failed log directories" : "drained or dead brokers")
                 : mustChange(p) ? "cannot get replication factor " + factor(p) : unchanged;
         problems.add(partitions.get(p).id(), outcome, reason, mustChange(p));
     }
@@ -152,8 +169,44 @@ final class Repair {
             slots.put(slots.first(p) + i, broker);
             inRack[brokers.rack(broker)]++;
         }
-        reorderable.set(p, !goal.onlyEmptying());
+        reorderable.set(p, !goal.onlyNeeded());
         release(p);
+        successors(p).forEach(successor -> reportSuccessor(p, successor));
+    }
+
+    /** The brokers that the goal names for the partition's replicas. */
+    private IntStream successors(int p) {
+        return partitions.get(p).replicas().stream()
+                .filter(goal.successors()::containsKey)
+                .map(id -> brokers.numberOf(goal.successors().get(id)));
+    }
+
+    private void reportSuccessor(int p, int successor) {
+        String broker = "broker " + brokers.id(successor);
+        PartitionId id = partitions.get(p).id();
+        if (slots.holds(p, successor) && slots.isCopy(p, successor)) {
+            if (brokers.hasRacks() && slots.inRackOf(p, successor) > 1 && !sharedRack(p)) {
+                problems.add(
+                        id, "will have two replicas in one rack", broker + " is in the rack of another replica", false);
+            }
+        } else if (factor(p) >= slots.originCount(p)) {
+            problems.add(
+                    id,
+                    "cannot move to " + broker,
+                    slots.isCopy(p, successor)
+                            ? "that broker has no room for it, so it moves to another one"
+                            : "that broker has it already, so it moves to another one",
+                    false);
+        }
+    }
+
+    /** Whether two of its replicas were in one rack before the plan. */
+    private boolean sharedRack(int p) {
+        return IntStream.range(0, slots.originCount(p))
+                        .map(i -> brokers.rack(slots.origin(p, i)))
+                        .distinct()
+                        .count()
+                < slots.originCount(p);
     }
 
     private void restore(int p) {
@@ -165,7 +218,11 @@ final class Repair {
     private void release(int p) {
         for (int slot = slots.first(p); slot < slots.first(p) + factor(p); slot++) {
             int broker = slots.holder(slot);
-            if (brokers.isLive(broker) && (!goal.onlyEmptying() || slots.isCopy(p, broker))) {
+            // With a lower replication factor, a replica may still change places with one that is dropped.
+            boolean isFree = slots.isCopy(p, broker)
+                    ? successors(p).noneMatch(successor -> successor == broker)
+                    : !goal.onlyNeeded() || factor(p) < slots.originCount(p);
+            if (brokers.isLive(broker) && isFree) {
                 slots.release(slot);
             }
         }
@@ -174,14 +231,22 @@ final class Repair {
     /** A broker in a rack with the fewest replicas so far, if possible one that has the partition already. */
     private int next(int p) {
         int kept = bestOrigin(p);
-        if (kept != Slots.NONE && (inRack[brokers.rack(kept)] == 0 || !brokers.hasRacks() || mustKeep(p, kept))) {
+        if (!goal.successors().isEmpty() && (kept == Slots.NONE || factor(p) >= slots.originCount(p))) {
+            OptionalInt successor = successors(p)
+                    .filter(broker -> brokers.isLive(broker) && isNew(p, broker) && slots.fits(p, broker))
+                    .findFirst();
+            if (successor.isPresent()) {
+                return successor.getAsInt();
+            }
+        }
+        if (kept != Slots.NONE && (inRack[brokers.rack(kept)] == 0 || !brokers.hasRacks() || mustKeep(kept))) {
             return kept;
         }
         int fewest = Integer.MAX_VALUE;
         int best = Slots.NONE;
         for (int broker : brokers.live()) {
             int count = inRack[brokers.rack(broker)];
-            if (count <= fewest && slots.isCopy(p, broker) && !slots.holds(p, broker)) {
+            if (count <= fewest && isNew(p, broker)) {
                 if (count < fewest) {
                     fewest = count;
                     best = Slots.NONE;
@@ -194,8 +259,12 @@ final class Repair {
         return kept != Slots.NONE && inRack[brokers.rack(kept)] <= fewest ? kept : best;
     }
 
-    private boolean mustKeep(int p, int broker) {
-        return brokers.state(broker) == State.FROZEN || (goal.onlyEmptying() && factor(p) >= slots.originCount(p));
+    private boolean isNew(int p, int broker) {
+        return slots.isCopy(p, broker) && !slots.holds(p, broker) && !slots.isOffline(p, broker);
+    }
+
+    private boolean mustKeep(int broker) {
+        return brokers.state(broker) == State.FROZEN || goal.onlyNeeded();
     }
 
     private int bestOrigin(int p) {
@@ -203,6 +272,7 @@ final class Repair {
         for (int i = 0; i < slots.originCount(p); i++) {
             int broker = slots.origin(p, i);
             if (brokers.mayKeep(broker)
+                    && !slots.isOffline(p, broker)
                     && !slots.holds(p, broker)
                     && (best == Slots.NONE || staysBefore(p, broker, best))) {
                 best = broker;

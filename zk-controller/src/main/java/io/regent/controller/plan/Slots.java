@@ -2,7 +2,9 @@ package io.regent.controller.plan;
 
 import io.regent.metadata.Replicas;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -18,6 +20,11 @@ final class Slots {
     private static final int SMALLEST_TABULATED_TOPIC = 16;
 
     final Brokers brokers;
+
+    private final boolean onlyNeeded;
+
+    /** For each partition that has any, the ids of the brokers on which it is in a failed directory. */
+    private final Map<Integer, Replicas> offline = new HashMap<>();
 
     private final int[] firstOrigin;
     private final int[] origins;
@@ -38,8 +45,13 @@ final class Slots {
     private final int[] movableCounts;
     private final int[] places;
 
-    /** Each partition starts with its present replicas, and with empty slots up to this replication factor. */
-    Slots(Brokers brokers, List<Layout.Partition> all, int replicationFactor) {
+    /**
+     * Each partition starts with its present replicas, and with empty slots up to this replication factor.
+     *
+     * @param onlyNeeded whether no move of a slot may add a copy
+     */
+    Slots(Brokers brokers, List<Layout.Partition> all, int replicationFactor, boolean onlyNeeded) {
+        this.onlyNeeded = onlyNeeded;
         this.brokers = brokers;
         firstOrigin = new int[all.size() + 1];
         firstSlot = new int[all.size() + 1];
@@ -49,6 +61,9 @@ final class Slots {
             firstOrigin[p + 1] = firstOrigin[p] + size;
             firstSlot[p + 1] = firstSlot[p] + Math.max(size, replicationFactor);
             sizes[p] = all.get(p).bytes();
+            if (!all.get(p).offline().isEmpty()) {
+                offline.put(p, all.get(p).offline());
+            }
         }
         int slots = firstSlot[all.size()];
         origins = new int[firstOrigin[all.size()]];
@@ -188,7 +203,16 @@ final class Slots {
         return Math.max(0, brokers.roomBytes(broker) - received[broker]);
     }
 
+    /** Whether the broker has the partition in a failed directory. It can neither keep nor get it then. */
+    boolean isOffline(int partition, int broker) {
+        return !offline.isEmpty()
+                && offline.getOrDefault(partition, Replicas.NONE).contains(brokers.id(broker));
+    }
+
     boolean fits(int partition, int broker) {
+        if (isOffline(partition, broker)) {
+            return false;
+        }
         return brokers.roomBytes(broker) == Long.MAX_VALUE
                 || sizes[partition] <= roomLeft(broker)
                 || !isCopy(partition, broker);
@@ -210,7 +234,8 @@ final class Slots {
                 surplus += racks[holder] == left ? 1 : racks[holder] == entered ? -1 : 0;
             }
         }
-        return surplus > 0 && fits(partition, to);
+        boolean addsNeedlessCopy = onlyNeeded && isCopy(partition, to) && !isCopy(partition, holders[slot]);
+        return surplus > 0 && !addsNeedlessCopy && fits(partition, to);
     }
 
     int movableCount(int broker) {

@@ -183,7 +183,18 @@ class HealingDecisionTest {
     @Test
     void aStuckPlanGivesWayUnlessItIsPaused() throws Exception {
         open(PlanHead.Origin.OPERATOR, 1);
-        PlanStatus stuck = new PlanStatus(PlanStatus.Phase.RUNNING, 0, 0, List.of(), 0, List.of(), List.of(), PlanStatus.Transfer.NONE, List.of(), true, new TreeSet<>(Set.of(7)));
+        PlanStatus stuck = new PlanStatus(
+                PlanStatus.Phase.RUNNING,
+                0,
+                0,
+                List.of(),
+                0,
+                List.of(),
+                List.of(),
+                PlanStatus.Transfer.NONE,
+                List.of(),
+                true,
+                new TreeSet<>(Set.of(7)));
         progress = new PlanProgress("p", new BitSet(), new TreeSet<>(), new TreeSet<>(), stuck);
         assertThat(after(DELAY_MS - 1).isDue()).isFalse();
         assertThat(after(1).isDue()).isTrue();

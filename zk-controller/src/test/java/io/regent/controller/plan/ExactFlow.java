@@ -2,6 +2,7 @@ package io.regent.controller.plan;
 
 import io.regent.controller.plan.Layout.Partition;
 import io.regent.controller.plan.Layout.State;
+import io.regent.metadata.Replicas;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,49 @@ final class ExactFlow {
             });
         }
         return flow.solve(layout);
+    }
+
+    /**
+     * As {@link #replicaCost}, for a goal that copies only what is needed. The replicas that may stay either all do, or are the only choice.
+     * The others go to the racks with the fewest replicas.
+     */
+    static long neededCost(Layout layout, Goal goal) {
+        ExactFlow flow = new ExactFlow();
+        Map<String, List<Integer>> racks = racks(layout);
+        for (Partition partition : layout.partitions()) {
+            int factor = goal.replicationFactor().orElse(partition.replicas().size());
+            Replicas kept =
+                    partition.replicas().filter(id -> layout.brokers().get(id).state() == State.LIVE);
+            Replicas successors = Replicas.of(partition.replicas().stream()
+                    .filter(goal.successors()::containsKey)
+                    .map(goal.successors()::get)
+                    .toArray());
+            boolean adds = kept.size() < factor;
+            Replicas fixed = adds ? kept.union(successors) : Replicas.NONE;
+            List<List<Integer>> choices = racks.values().stream()
+                    .map(ids ->
+                            ids.stream().filter(id -> adds || kept.contains(id)).toList())
+                    .toList();
+            int level = IntStream.rangeClosed(1, factor)
+                    .filter(each -> choices.stream()
+                                    .mapToInt(ids -> share(ids, fixed, each))
+                                    .sum()
+                            >= factor)
+                    .findFirst()
+                    .orElseThrow();
+            flow.supply.put("p" + partition.id(), factor);
+            for (List<Integer> ids : choices) {
+                String node = "r" + partition.id() + ids;
+                flow.edge("p" + partition.id(), node, share(ids, fixed, level - 1), share(ids, fixed, level), 0);
+                ids.forEach(id -> flow.edge(node, "b" + id, fixed.contains(id) ? 1 : 0, 1, kept.contains(id) ? 0 : 1));
+            }
+        }
+        return flow.solve(layout);
+    }
+
+    /** How many replicas a rack has when all racks are filled to this level. */
+    private static int share(List<Integer> rack, Replicas fixed, int level) {
+        return Math.clamp(level, fixed.filter(rack::contains).size(), rack.size());
     }
 
     /** The least sum of squared numbers of preferred leaders that reordering can reach. */

@@ -2,6 +2,7 @@ package io.regent.controller.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.regent.controller.plan.Layout.Partition;
 import io.regent.controller.plan.Layout.State;
 import io.regent.controller.plan.Proposal.Problem;
@@ -14,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class PlannerPropertiesTest {
@@ -42,6 +44,43 @@ class PlannerPropertiesTest {
                     .isEqualTo(ExactFlow.leaderSquares(after));
             assertRacksRespected(after, seed);
         }
+    }
+
+    @Test
+    void chosenTopicsDrainsFactorsAndSuccessorsEqualAnExactFlow() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Random random = new Random(seed);
+            Layout layout = TestLayouts.random(random).build();
+            boolean onlyNeeded = random.nextInt(4) > 0;
+            Map<Integer, Integer> successors = onlyNeeded && random.nextBoolean() ? oneSuccessor(layout) : Map.of();
+            Goal goal = new Goal(
+                    topic -> !topic.equals("t1"), factor(random), Goal.Measure.COUNT, onlyNeeded, false, successors);
+            Layout chosen = new Layout(
+                    layout.brokers(),
+                    layout.partitions().stream()
+                            .filter(each -> goal.topics().test(each.id().topic()))
+                            .toList(),
+                    false);
+            Proposal proposal = Planner.plan(layout, goal);
+            long squares = TestLayouts.after(chosen, proposal).partitions().stream()
+                    .flatMap(each -> each.replicas().toList().stream())
+                    .collect(Collectors.groupingBy(id -> id, Collectors.counting()))
+                    .values()
+                    .stream()
+                    .mapToLong(count -> count * count)
+                    .sum();
+            assertThat(ExactFlow.EVENNESS * squares + proposal.copies())
+                    .as("seed %d, %s", seed, goal)
+                    .isEqualTo(onlyNeeded ? ExactFlow.neededCost(chosen, goal) : ExactFlow.replicaCost(chosen, goal));
+        }
+    }
+
+    private static Map<Integer, Integer> oneSuccessor(Layout layout) {
+        int last = Maps.filterValues(layout.brokers(), broker -> broker.state() == State.LIVE)
+                .lastKey();
+        return Maps.filterValues(layout.brokers(), broker -> broker.state() == State.DRAINED).keySet().stream()
+                .limit(1)
+                .collect(Collectors.toMap(id -> id, id -> last));
     }
 
     private static long squares(Proposal proposal, ToLongFunction<Proposal.Load> measure) {
@@ -124,7 +163,7 @@ class PlannerPropertiesTest {
                     .doesNotHaveDuplicates()
                     .allMatch(id -> state.apply(id) == State.LIVE || state.apply(id) == State.FROZEN);
             assertThat(move.added().toList()).as(seed).allMatch(id -> state.apply(id) == State.LIVE);
-            if (goal.onlyEmptying()) {
+            if (goal.onlyNeeded()) {
                 for (int i = 0; i < move.from().size(); i++) {
                     assertThat(move.to().get(i) != move.from().get(i))
                             .as(seed)

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.controller.plan.Layout.State;
 import io.regent.controller.plan.Proposal.Problem;
 import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -177,5 +180,27 @@ class PlannerTest {
                         .collect(Collectors.groupingBy(move -> move.partition().topic(), Collectors.counting()))
                         .values())
                 .containsExactly(4L, 4L, 4L, 4L, 4L);
+    }
+
+    @Test
+    void aReplicaInAFailedDirectoryIsReplacedUnlessItIsExpectedBack() {
+        Layout layout =
+                new TestLayouts("---").add("t", 0, 0, 1).build().withEach(each -> each.withOffline(Replicas.of(1)));
+        assertThat(Planner.plan(layout, Goal.HEAL).moves()).extracting(Move::to).containsExactly(Replicas.of(0, 2));
+        assertThat(Planner.plan(layout, Goal.BALANCE).moves())
+                .extracting(Move::to)
+                .containsExactly(Replicas.of(0, 2));
+        assertThat(Planner.plan(layout.keepingOffline(Set.of(1)), Goal.HEAL).moves())
+                .isEmpty();
+    }
+
+    @Test
+    void anIntendedMoveToADeadBrokerGetsAnotherTarget() {
+        Layout layout =
+                new TestLayouts("--").state(0, State.FROZEN).add("t", 5, 0).build();
+        PartitionId id = layout.partitions().getFirst().id();
+        Move toDead = new Move(id, TopicId.NONE, Replicas.of(0), Replicas.of(9), 5);
+        assertThat(Planner.plan(layout.intending(List.of(toDead)), Goal.HEAL).moves())
+                .containsExactly(new Move(id, TopicId.NONE, Replicas.of(0), Replicas.of(1), 5));
     }
 }

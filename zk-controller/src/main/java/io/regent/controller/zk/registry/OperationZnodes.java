@@ -11,6 +11,7 @@ import io.regent.controller.zk.client.ZkSession;
 import io.regent.controller.zk.client.Znode;
 import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.ForeignRate;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Move;
@@ -118,6 +119,16 @@ public final class OperationZnodes {
                                 .flatMap(head -> copy(record, ThrottlesZnode::decode, new ArrayList<>())
                                         .content())
                                 .orElseGet(TreeMap::new));
+    }
+
+    /** The rates of other clients that are below that of this plan, the lowest first. A plan without a rate throttles no replica, and has none. */
+    public CompletableFuture<List<ForeignRate>> lowerRates(PlanHead head) {
+        if (head.bytesPerSecond().isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return RetriedCall.call(
+                session,
+                handle -> ForeignRates.read(handle, head.bytesPerSecond().getAsLong()));
     }
 
     private static Stored stored(List<Optional<Znode>> read) {

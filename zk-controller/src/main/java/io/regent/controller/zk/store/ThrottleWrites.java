@@ -39,6 +39,9 @@ final class ThrottleWrites {
     /** With the record, which is in each multi, this stays below ZooKeeper's limit. A larger configuration goes alone. */
     private static final int MAX_CONFIG_BYTES = 256 * 1024;
 
+    private static final String BROKER_DEFAULTS =
+            ConfigZnode.path(ConfigZnode.EntityType.BROKERS, ConfigZnode.DEFAULT_ENTITY);
+
     private final Throttles wanted;
     private final SortedMap<String, SortedMap<String, Throttle>> owned;
     private final List<List<Op>> multis = new ArrayList<>();
@@ -60,7 +63,10 @@ final class ThrottleWrites {
             List<String> paths =
                     List.copyOf(new TreeSet<>(Sets.union(wanted.configs().keySet(), writes.owned.keySet())));
             // One by one, since configurations can be large.
-            return Calls.pipeline(paths, maxInFlight, handle::read).thenApply(configs -> writes.multis(paths, configs));
+            return Calls.pipeline(paths, maxInFlight, handle::read)
+                    .thenCombine(
+                            handle.read(BROKER_DEFAULTS),
+                            (configs, defaults) -> writes.multis(paths, configs, decodeDefaults(defaults)));
         });
     }
 
@@ -75,10 +81,19 @@ final class ThrottleWrites {
         }
     }
 
-    private List<List<Op>> multis(List<String> paths, List<Optional<Znode>> configs) {
+    private static Map<String, String> decodeDefaults(Optional<Znode> znode) {
+        try {
+            return ConfigZnode.decode(BROKER_DEFAULTS, znode.map(Znode::data).orElse(new byte[0]));
+        } catch (BadZnodeException e) {
+            // Brokers cannot read it either, so it limits nothing.
+            return Map.of();
+        }
+    }
+
+    private List<List<Op>> multis(List<String> paths, List<Optional<Znode>> configs, Map<String, String> defaults) {
         for (int i = 0; i < paths.size(); i++) {
             try {
-                change(paths.get(i), configs.get(i));
+                change(paths.get(i), configs.get(i), defaults);
             } catch (BadZnodeException e) {
                 // Brokers cannot read it either, and the topic cache or the watch on brokers has reported it.
                 owned.remove(paths.get(i));
@@ -88,7 +103,7 @@ final class ThrottleWrites {
         return multis.isEmpty() ? List.of(List.of()) : multis;
     }
 
-    private void change(String path, Optional<Znode> znode) throws BadZnodeException {
+    private void change(String path, Optional<Znode> znode, Map<String, String> defaults) throws BadZnodeException {
         SortedMap<String, String> before =
                 ConfigZnode.decode(path, znode.map(Znode::data).orElse(new byte[0]));
         SortedMap<String, String> after = new TreeMap<>(before);
@@ -99,6 +114,7 @@ final class ThrottleWrites {
             Throttle.Change change = Throttle.change(
                     key,
                     Optional.ofNullable(before.get(key)),
+                    Optional.ofNullable(defaults.get(key)),
                     Optional.ofNullable(ownedBefore.get(key)),
                     Optional.ofNullable(values.get(key)));
             change.configured().ifPresentOrElse(value -> after.put(key, value), () -> after.remove(key));

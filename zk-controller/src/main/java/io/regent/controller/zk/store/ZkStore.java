@@ -1,6 +1,5 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.zk.registry.MovesReader;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Write;
 import io.regent.controller.event.Event;
@@ -17,6 +16,7 @@ import io.regent.controller.zk.client.Retry;
 import io.regent.controller.zk.client.ZkFailure;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSession;
+import io.regent.controller.zk.registry.MovesReader;
 import io.regent.controller.zk.registry.RegistrationMarks;
 import io.regent.controller.zk.registry.SilenceReporter;
 import io.regent.metadata.BrokerRegistration;

@@ -50,6 +50,10 @@ record Bounds(long copies, long bytes) {
         return new Bounds(least, bytes + further);
     }
 
+    Bounds without(Bounds saved) {
+        return new Bounds(Math.max(0, copies - saved.copies), Math.max(0, bytes - saved.bytes));
+    }
+
     /** With at least this many bytes. */
     Bounds withBytes(long needed, Slots slots) {
         long least = Math.max(bytes, needed);

@@ -2,7 +2,9 @@ package io.regent.controller.plan;
 
 import io.regent.controller.plan.Layout.State;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
@@ -18,14 +20,20 @@ final class Brokers {
     private final boolean hasRacks;
     private final List<Integer> lackingRack;
 
-    Brokers(SortedMap<Integer, Layout.Broker> brokers) {
+    /** @param otherLoad by id, what a broker holds of the topics that the plan does not even out */
+    Brokers(SortedMap<Integer, Layout.Broker> brokers, Map<Integer, Long> otherLoad) {
         List<Layout.Broker> all = List.copyOf(brokers.values());
         ids = brokers.keySet().stream().mapToInt(Integer::intValue).toArray();
         states = all.stream().map(Layout.Broker::state).toArray(State[]::new);
         roomBytes = all.stream()
                 .mapToLong(broker -> broker.roomBytes().orElse(Long.MAX_VALUE))
                 .toArray();
-        live = IntStream.range(0, ids.length).filter(this::isLive).toArray();
+        live = IntStream.range(0, ids.length)
+                .filter(this::isLive)
+                .boxed()
+                .sorted(Comparator.comparing(b -> otherLoad.getOrDefault(ids[b], 0L)))
+                .mapToInt(Integer::intValue)
+                .toArray();
         List<Optional<String>> names = all.stream().map(Layout.Broker::rack).toList();
         hasRacks = IntStream.range(0, ids.length)
                 .anyMatch(b -> mayKeep(b) && names.get(b).isPresent());
@@ -72,7 +80,10 @@ final class Brokers {
         return states[broker] == State.DRAINED || states[broker] == State.DEAD;
     }
 
-    /** The brokers that may get replicas. Callers must not change the array. */
+    /**
+     * The brokers that may get replicas. Of equally good destinations the first is chosen, so those with the least other load come first.
+     * Callers must not change the array.
+     */
     int[] live() {
         return live;
     }

@@ -38,6 +38,8 @@ final class Outcome {
     private final Tally[] after;
     private final long[] received;
     private final long[] sent;
+    private long returnedReplicas;
+    private long returnedBytes;
 
     Outcome(Slots slots, List<Layout.Partition> partitions, int[][] planned) {
         this.slots = slots;
@@ -60,7 +62,11 @@ final class Outcome {
         }
         for (int i = 0; i < planned.length; i++) {
             after[planned[i]].add(i, size);
-            if (differs && size > 0 && slots.isCopy(p, planned[i])) {
+            boolean isNew = differs && slots.isCopy(p, planned[i]);
+            if (isNew && partition.origin().contains(brokers.id(planned[i]))) {
+                returnedReplicas++;
+                returnedBytes += size;
+            } else if (isNew && size > 0) {
                 received[planned[i]] += size;
                 sent[sender(partition)] += size;
             }
@@ -79,6 +85,11 @@ final class Outcome {
                 .filter(id -> brokers.state(brokers.numberOf(id)) != Layout.State.DEAD);
         Replicas inSync = live.filter(partition.isr()::contains);
         return brokers.numberOf(inSync.isEmpty() ? live.get(0) : inSync.get(0));
+    }
+
+    /** The replicas that a reassignment was to remove, and that the plan keeps. The slots count them as copies, but they exist already. */
+    Bounds returned() {
+        return new Bounds(returnedReplicas, returnedBytes);
     }
 
     List<Move> moves() {

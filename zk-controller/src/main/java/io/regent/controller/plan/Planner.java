@@ -4,6 +4,7 @@ import io.regent.controller.plan.Proposal.BrokerChange;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -25,17 +26,29 @@ public final class Planner {
             throw new IllegalArgumentException("the replication factor must be at least 1");
         }
         if (goal.countsOtherTopics()) {
-            return planAll(layout, goal);
+            return planAll(layout, goal, Map.of());
         }
         Map<Boolean, List<Layout.Partition>> bySelection = layout.partitions().stream()
                 .collect(Collectors.partitioningBy(
                         partition -> goal.topics().test(partition.id().topic())));
-        return planAll(new Layout(layout.brokers(), bySelection.get(true), layout.hasSizes()), goal)
+        return planAll(
+                        new Layout(layout.brokers(), bySelection.get(true), layout.hasSizes()),
+                        goal,
+                        loadOf(bySelection.get(false), goal.measure()))
                 .withLoadOf(bySelection.get(false));
     }
 
-    private static Proposal planAll(Layout layout, Goal goal) {
-        Brokers brokers = new Brokers(layout.brokers());
+    private static Map<Integer, Long> loadOf(List<Layout.Partition> partitions, Goal.Measure measure) {
+        Map<Integer, Long> load = new TreeMap<>();
+        for (Layout.Partition partition : partitions) {
+            long weight = measure == Goal.Measure.SIZE ? partition.bytes() : 1;
+            partition.replicas().stream().forEach(id -> load.merge(id, weight, Long::sum));
+        }
+        return load;
+    }
+
+    private static Proposal planAll(Layout layout, Goal goal, Map<Integer, Long> otherLoad) {
+        Brokers brokers = new Brokers(layout.brokers(), otherLoad);
         List<Layout.Partition> partitions = layout.partitions();
         boolean bySize = goal.measure() == Goal.Measure.SIZE && layout.hasSizes();
         Problems problems = new Problems();
@@ -65,7 +78,8 @@ public final class Planner {
                     IntStream.of(brokers.live()).mapToObj(outcome::change).toList();
             bounds = forced.withCopies(isFewest ? Bounds.copiedBy(slots).copies() : Bounds.copiesToReach(live), slots);
         }
-        return new Proposal(outcome.moves(), outcome.changesById(), bounds.copies(), bounds.bytes(), problems.toList());
+        Bounds least = bounds.without(outcome.returned());
+        return new Proposal(outcome.moves(), outcome.changesById(), least.copies(), least.bytes(), problems.toList());
     }
 
     /** @return whether the number of copies is proven to be the least for this evenness */
@@ -82,6 +96,7 @@ public final class Planner {
         List<Integer> starved = IntStream.of(full)
                 .filter(broker -> slots.count(broker) < most - 1)
                 .mapToObj(slots.brokers::id)
+                .sorted()
                 .toList();
         if (!starved.isEmpty()) {
             problems.add("Brokers " + starved

@@ -222,10 +222,15 @@ final class Repair {
             boolean isFree = slots.isCopy(p, broker)
                     ? successors(p).noneMatch(successor -> successor == broker)
                     : !goal.onlyNeeded() || factor(p) < slots.originCount(p);
-            if (brokers.isLive(broker) && isFree) {
+            if (brokers.isLive(broker) && isFree && !isBeingAdded(p, broker)) {
                 slots.release(slot);
             }
         }
+    }
+
+    /** Whether a reassignment has begun this copy. The partition may need it to accept writes, so evenness does not take it away. */
+    private boolean isBeingAdded(int p, int broker) {
+        return !slots.isCopy(p, broker) && !partitions.get(p).origin().contains(brokers.id(broker));
     }
 
     /** A broker in a rack with the fewest replicas so far, if possible one that has the partition already. */

@@ -9,6 +9,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -202,5 +203,42 @@ class PlannerTest {
         Move toDead = new Move(id, TopicId.NONE, Replicas.of(0), Replicas.of(9), 5);
         assertThat(Planner.plan(layout.intending(List.of(toDead)), Goal.HEAL).moves())
                 .containsExactly(new Move(id, TopicId.NONE, Replicas.of(0), Replicas.of(1), 5));
+    }
+
+    @Test
+    void ofBrokersThatAreEqualForAChosenTopicTheLeastLoadedGetsTheCopy() {
+        TestLayouts layouts = new TestLayouts("----").add("old", 9, 1, 2).add("small", 1, 0);
+
+        for (Goal.Measure measure : Goal.Measure.values()) {
+            assertThat(targets(layouts, new Goal("small"::equals, OptionalInt.of(2), measure, true, false, Map.of())))
+                    .containsExactly(Replicas.of(0, 3));
+        }
+    }
+
+    @Test
+    void balancingKeepsTheCompleteCopyOfAStuckMove() {
+        TestLayouts layouts = new TestLayouts("-----")
+                .state(1, State.DEAD)
+                .add("t", 0, Replicas.of(0, 1), Replicas.of(0, 2), 2, Optional.empty());
+        IntStream.range(0, 3).forEach(p -> layouts.add("u", 0, 2));
+        Move stuck = new Move(new PartitionId("t", 0), TopicId.NONE, Replicas.of(0, 1), Replicas.of(2, 1), 0);
+
+        Proposal proposal = Planner.plan(
+                layouts.build().intending(List.of(stuck)),
+                new Goal("t"::equals, OptionalInt.empty(), Goal.Measure.COUNT, false));
+
+        assertThat(proposal.moves().getFirst().to().toList()).contains(2).doesNotContain(1);
+    }
+
+    @Test
+    void aStuckMoveThatReturnsToItsOriginCopiesNothing() {
+        Move stuck = new Move(new PartitionId("t", 0), TopicId.NONE, Replicas.of(0, 1), Replicas.of(0, 9), 5);
+
+        Proposal proposal =
+                Planner.plan(new TestLayouts("--").add("t", 5, 0, 1).build().intending(List.of(stuck)), Goal.HEAL);
+
+        assertThat(proposal.moves()).extracting(Move::to).containsExactly(stuck.from());
+        assertThat(List.of(proposal.copies(), proposal.copiesBound(), proposal.bytesBound(), proposal.seconds(1)))
+                .containsOnly(0L);
     }
 }

@@ -10,6 +10,7 @@ import io.regent.cli.operations.Output;
 import io.regent.cli.operations.Polling;
 import io.regent.cli.operations.ProgressLine;
 import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
@@ -33,7 +34,9 @@ final class EnterCommand implements Callable<Integer> {
     @Mixin
     private BrokerIds brokers;
 
-    @Option(names = "--force", description = "Mark the brokers even if the check fails.")
+    @Option(
+            names = "--force",
+            description = "Mark the brokers even if the check fails. Partitions may then go offline or refuse writes.")
     private boolean force;
 
     @Mixin
@@ -42,27 +45,48 @@ final class EnterCommand implements Callable<Integer> {
     @Mixin
     private ClusterAccess access;
 
+    private record Attempt(Verdict verdict, BrokerMarks before) {}
+
     @Override
     public Integer call() {
         Output output = access.output();
         try (OperatedCluster cluster = access.open()) {
             Polling polling = timeout.start(output);
             requireRegentController(cluster.readAfterTakeover(output));
-            Verdict verdict = cluster.update(stored -> checkAndMark(stored, cluster));
+            Attempt attempt = cluster.update(
+                    stored -> checkAndMark(stored, cluster).map(found -> new Attempt(found, stored.marks())));
+            Verdict verdict = attempt.verdict();
             if (!admits(verdict)) {
-                List<String> lines = new ArrayList<>(verdict.lines());
-                lines.add(
-                        "Refused; no mark was changed. Try again when the other replicas are in sync and out of maintenance, or give --force.");
-                output.result(lines, document(verdict, false, new Handover(List.of(), List.of())));
-                return Output.exitCode(false);
+                return refuse(verdict, output);
             }
             verdict.lines().forEach(output::note);
             ProgressLine progress = new ProgressLine(output);
             Handover handover = polling.until(
                     () -> handover(cluster, progress), found -> found.pending().isEmpty());
+            // A move may have begun between the check and the mark. The controller begins no unsafe one once it knows
+            // the mark.
+            Verdict latest = force || !handover.pending().isEmpty()
+                    ? verdict
+                    : Verdict.read(brokers.get(), cluster.read(), cluster);
+            if (!admits(latest)) {
+                Set<Integer> added = Sets.difference(
+                        brokers.get(), attempt.before().maintenance().keySet());
+                var unused = cluster.update(stored -> Optional.of(stored)
+                        .filter(read -> cluster.setMarks(read, read.marks().withoutMaintenance(added))));
+                output.note("The cluster has changed since that check.");
+                return refuse(latest, output);
+            }
             output.result(lines(handover), document(verdict, true, handover));
             return Output.exitCode(handover.pending().isEmpty());
         }
+    }
+
+    private static int refuse(Verdict verdict, Output output) {
+        List<String> lines = new ArrayList<>(verdict.lines());
+        lines.add(
+                "Refused; no mark was changed. Try again when the other replicas are in sync and out of maintenance, or give --force.");
+        output.result(lines, document(verdict, false, new Handover(List.of(), List.of())));
+        return Output.exitCode(false);
     }
 
     private static void requireRegentController(OperationZnodes.Stored stored) {

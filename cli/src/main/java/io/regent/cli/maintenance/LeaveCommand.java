@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
         name = "leave",
         description = {
             "Remove the mark, and wait until these brokers are in sync and lead again.",
-            "A broker that is drained and not in maintenance is released."
+            "A drained broker is released, unless it has been in maintenance since it was drained."
         })
 final class LeaveCommand implements Callable<Integer> {
     /** Keeps each of the controller's steps short, and the request's znode small. */
@@ -69,7 +69,7 @@ final class LeaveCommand implements Callable<Integer> {
             SortedSet<Integer> ids, OperationZnodes.Stored stored, OperatedCluster cluster) {
         BrokerMarks marks = stored.marks();
         Set<Integer> unmarked = Sets.difference(ids, marks.maintenance().keySet());
-        Set<Integer> released = Sets.intersection(unmarked, marks.drained());
+        Set<Integer> released = Sets.intersection(unmarked, Sets.difference(marks.drained(), marks.leftMaintenance()));
         if (!released.equals(unmarked)) {
             BrokerIds.requireKnown(ids, cluster.image(marks));
         }

@@ -64,7 +64,7 @@ final class StatusCommand implements Runnable {
                 isLive ? "live" : "down",
                 sinceMs.map(ms -> "since " + Instant.ofEpochMilli(ms).truncatedTo(ChronoUnit.SECONDS))
                         .orElse("no"),
-                isDrained ? "yes" : "no",
+                !isDrained ? "no" : replicas == 0 ? "yes" : "draining, " + Units.number(replicas) + " left",
                 Units.number(replicas),
                 Units.number(inSync),
                 Units.number(leaders)

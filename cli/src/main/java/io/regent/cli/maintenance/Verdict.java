@@ -37,7 +37,7 @@ record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCheck che
     static Verdict read(SortedSet<Integer> brokers, OperationZnodes.Stored stored, OperatedCluster cluster) {
         ClusterImage loaded = cluster.imageWithoutSilentBrokers(stored.marks());
         BrokerIds.requireKnown(brokers, loaded);
-        OperatedCluster.WithMinIsr completed = cluster.withMinIsr(loaded);
+        OperatedCluster.WithMinIsr completed = cluster.withMinIsr(cluster.withOfflineReplicas(loaded));
         ClusterImage image = completed.image();
         List<String> unchecked = new ArrayList<>();
         if (stored.marksZnode().exists() && stored.marksZnode().content().isEmpty()) {

@@ -2,13 +2,16 @@ package io.regent.cli.operations;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 import io.regent.cli.common.ClientSettings;
+import io.regent.cli.node.BrokerProbe;
 import io.regent.controller.fitness.Right;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,6 +83,37 @@ public final class BrokerQueries {
             }
         }
         return new BrokerDisks(logBytes, volumes);
+    }
+
+    /** For a broker with a failed log directory, the partitions in its other directories. */
+    Responses<Optional<Set<PartitionId>>> survivingLogs() {
+        return query(
+                Right.DESCRIBE_CLUSTER,
+                (admin, id) -> admin.describeLogDirs(List.of(id))
+                        .descriptions()
+                        .get(id)
+                        .thenApply(directories -> directories.values().stream()
+                                        .allMatch(directory -> directory.error() == null)
+                                ? Optional.empty()
+                                : Optional.of(
+                                        disks(directories.values()).logBytes().keySet())));
+    }
+
+    /** The brokers that are known to apply {@code min.insync.replicas} even to a partition with fewer replicas. */
+    Set<Integer> withUncappedMinIsr() {
+        return Set.copyOf(Maps.filterValues(
+                        brokers,
+                        broker -> endpoint(broker).filter(this::isUncapped).isPresent())
+                .keySet());
+    }
+
+    private boolean isUncapped(Endpoint endpoint) {
+        try (BrokerProbe probe = BrokerProbe.connect(endpoint.host(), endpoint.port(), settings, TIMEOUT_MS)) {
+            return !probe.capsMinIsr();
+        } catch (IOException e) {
+            // The move is then refused as on a newer broker, and the refusal names its override.
+            return false;
+        }
     }
 
     Responses<Integer> minIsr() {

@@ -5,6 +5,7 @@ import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Terminal;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -42,6 +43,18 @@ public final class ClusterAccess {
     /** Whether an option names a cluster, or the settings for one. */
     public boolean isGiven() {
         return zooKeeper != null || directory != null || commandConfig.isGiven();
+    }
+
+    /** Warns if the command's {@code --rate} looks like bits, as 100Mb does. It is read as bytes. */
+    public void warnOfRateInBits() {
+        for (String rate : spec.findOption("--rate").originalStringValues()) {
+            if (rate.matches(".*[KMGT]i?b(/s)?")) {
+                spec.commandLine()
+                        .getErr()
+                        .println(spec.qualifiedName() + ": --rate " + Terminal.printable(rate)
+                                + " is read as bytes per second, not bits; divide it by 8 if you mean bits");
+            }
+        }
     }
 
     public Output output() {

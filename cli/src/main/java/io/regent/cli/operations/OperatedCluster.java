@@ -1,9 +1,15 @@
 package io.regent.cli.operations;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.regent.broker.StartupException;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Reads;
+import io.regent.controller.MinIsr;
+import io.regent.controller.RestartCheck;
 import io.regent.controller.port.SilenceReports;
 import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.client.ReadOnlySession;
@@ -25,6 +31,9 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.time.Duration;
@@ -36,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.zookeeper.KeeperException.Code;
 
@@ -196,6 +206,41 @@ public final class OperatedCluster implements AutoCloseable {
                 .filter(id -> !reports.verdict(id, Set.of()).isEmpty())
                 .forEach(editor::removeBroker);
         return editor.image();
+    }
+
+    /**
+     * Adds the replicas in failed log directories, which ZooKeeper does not show. Only brokers with a replica that is not in service are
+     * queried. Those of a broker that does not respond count as lagging.
+     */
+    public ClusterImage withOfflineReplicas(ClusterImage image) {
+        SetMultimap<Integer, PartitionId> suspects = HashMultimap.create();
+        for (PartitionId partition : RestartCheck.partitionsOn(image.brokers().keySet(), image)) {
+            PartitionState state = image.state(partition);
+            image.assignment(partition).replicas().without(state.hasLeader() ? state.isr() : Replicas.NONE).stream()
+                    .forEach(id -> suspects.put(id, partition));
+        }
+        ImageEditor editor = image.edit();
+        new BrokerQueries(settings, Maps.filterKeys(image.brokers(), suspects::containsKey))
+                .survivingLogs()
+                .values()
+                .forEach((id, surviving) -> surviving.ifPresent(
+                        logs -> editor.putOfflineReplicas(id, Sets.difference(suspects.get(id), logs))));
+        return editor.image();
+    }
+
+    /** The partitions that refuse {@code acks=all} because they have too few replicas, as on Kafka before 3.7. A copy cannot make that worse. */
+    public Set<PartitionId> refusingWrites(ClusterImage image) {
+        SetMultimap<Integer, PartitionId> byLeader = HashMultimap.create();
+        for (PartitionId partition : RestartCheck.partitionsOn(image.brokers().keySet(), image)) {
+            Replicas origin = image.assignment(partition).origin();
+            if (origin.size() < MinIsr.highest(origin, partition.topic(), image)) {
+                byLeader.put(image.state(partition).leader(), partition);
+            }
+        }
+        return new BrokerQueries(settings, Maps.filterKeys(image.brokers(), byLeader::containsKey))
+                .withUncappedMinIsr().stream()
+                        .flatMap(id -> byLeader.get(id).stream())
+                        .collect(Collectors.toSet());
     }
 
     /** The logs and volumes of the live brokers. */

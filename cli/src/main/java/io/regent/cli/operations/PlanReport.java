@@ -3,8 +3,13 @@ package io.regent.cli.operations;
 import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.regent.cli.common.Units;
+import io.regent.controller.RestartCheck;
 import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.HealingReport;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
@@ -15,12 +20,47 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The last plan, as text and as JSON. Pure. */
-public record PlanReport(OperationZnodes.Stored stored) {
+/**
+ * The last plan with the marks and healing, as text and as JSON. Immutable.
+ *
+ * @param rate of the open plan
+ * @param draining how many replicas each drained broker still has, if it has any
+ */
+public record PlanReport(
+        OperationZnodes.Stored stored,
+        Optional<PlanRate> rate,
+        SortedMap<Integer, Integer> draining,
+        HealingReport healing) {
+
+    /** Reads what belongs to this state. With a drained broker that includes all topics. */
+    public static PlanReport read(OperatedCluster cluster, OperationZnodes.Stored stored) {
+        SortedSet<Integer> drained = stored.marks().drained();
+        ClusterImage image = drained.isEmpty() ? ClusterImage.EMPTY : cluster.image(stored.marks());
+        SortedMap<Integer, Integer> draining = new TreeMap<>(Maps.asMap(
+                drained, id -> RestartCheck.partitionsOn(Set.of(id), image).size()));
+        draining.values().removeIf(left -> left == 0);
+        HealingReport healing = cluster.await(cluster.znodes().readHealing())
+                .content()
+                .filter(report -> stored.controllerKind() == OperationZnodes.ControllerKind.REGENT)
+                .orElse(HealingReport.NONE);
+        return new PlanReport(stored, stored.openPlan().map(head -> PlanRate.read(cluster, head)), draining, healing);
+    }
+
+    /** Whether a controller executes the open plan, and none of its moves advances. */
+    public static boolean isStuck(OperationZnodes.Stored stored) {
+        return stored.controllerKind() == OperationZnodes.ControllerKind.REGENT
+                && stored.openPlan()
+                        .filter(head -> head.command() != PlanHead.Command.PAUSE)
+                        .isPresent()
+                && stored.status().filter(PlanStatus::isStuck).isPresent();
+    }
 
     /** Whether every move of the plan was made. */
     public boolean hasSucceeded() {
@@ -59,7 +99,7 @@ public record PlanReport(OperationZnodes.Stored stored) {
     String progress() {
         PlanHead head = stored.head().orElseThrow();
         PlanStatus.Transfer transfer = status().transfer();
-        return lowerCase(phase(head)) + ": " + Units.number(status().done()) + "/"
+        return state(head) + ": " + Units.number(status().done()) + "/"
                 + Units.count(head.moveCount(), "move") + ", " + copied()
                 + (isCopying() ? ", " + Units.rate(transfer.bytesPerSecond()) : "")
                 + secondsLeft().stream()
@@ -87,7 +127,10 @@ public record PlanReport(OperationZnodes.Stored stored) {
     }
 
     private OptionalLong secondsLeft() {
-        return isCopying() ? status().transfer().secondsLeft() : OptionalLong.empty();
+        // Until it has measured a rate, the controller estimates with the plan's own limit.
+        boolean isMisjudged = status().transfer().bytesPerSecond() == 0
+                && rate.filter(known -> !known.inForce().equals(known.own())).isPresent();
+        return isCopying() && !isMisjudged ? status().transfer().secondsLeft() : OptionalLong.empty();
     }
 
     private String copied() {
@@ -97,11 +140,14 @@ public record PlanReport(OperationZnodes.Stored stored) {
 
     public List<String> lines() {
         List<String> lines = new ArrayList<>(stored.head().map(this::lines).orElse(List.of("There is no plan.")));
-        SortedSet<Integer> drained = stored.marks().drained();
+        draining.forEach((id, left) -> lines.add("Broker " + id + ": draining, " + Units.number(left)
+                + " left (no new replicas until \"regent replicas release " + id + "\")"));
+        Set<Integer> drained = Sets.difference(stored.marks().drained(), draining.keySet());
         if (!drained.isEmpty()) {
             lines.add("Drained: " + Output.brokers(drained) + " (no new replicas until \"regent replicas release "
                     + Joiner.on(',').join(drained) + "\")");
         }
+        healing.dead().forEach((id, broker) -> lines.add(healing(id, broker)));
         stored.unreadable().forEach(reason -> lines.add("Cannot parse a znode: " + reason));
         return lines;
     }
@@ -111,7 +157,12 @@ public record PlanReport(OperationZnodes.Stored stored) {
         boolean hasEnded = status.phase().hasEnded();
         List<String> lines = new ArrayList<>();
         lines.add("Plan " + head.id() + (head.origin() == PlanHead.Origin.HEALING ? " (healing)" : "") + ": "
-                + lowerCase(phase(head)));
+                + state(head));
+        head.continues().ifPresent(id -> lines.add("It has taken over the remaining moves of plan " + id + "."));
+        if (isStuck(stored)) {
+            lines.add("No move advances. Remove the obstacles below, apply a new plan in its place, or cancel it.");
+        }
+        head.accepted().forEach(risk -> lines.add("Accepted:  " + risk.consequence()));
         blocked().ifPresent(lines::add);
         lines.add("Moves:     " + Units.number(status.done()) + " of " + Units.number(head.moveCount()) + " done, "
                 + Units.number(status.runningCount()) + " running, " + Units.number(status.pending(head))
@@ -120,7 +171,7 @@ public record PlanReport(OperationZnodes.Stored stored) {
         if (!hasEnded) {
             lines.add("Rate:      "
                     + (isCopying() ? Units.rate(status.transfer().bytesPerSecond()) + " in all" : "unknown") + ", "
-                    + limit(head));
+                    + rate.orElseThrow().text());
             lines.add("Time left: "
                     + (secondsLeft().isPresent()
                             ? Units.duration(Duration.ofSeconds(secondsLeft().getAsLong()))
@@ -140,11 +191,17 @@ public record PlanReport(OperationZnodes.Stored stored) {
         return lines;
     }
 
-    /** As in "limited to 50 MB/s for each broker". */
-    public static String limit(PlanHead head) {
-        return head.bytesPerSecond().isPresent()
-                ? "limited to " + Units.rate(head.bytesPerSecond().getAsLong()) + " for each broker"
-                : "without a limit";
+    private String state(PlanHead head) {
+        return isStuck(stored) && head.command() == PlanHead.Command.RUN ? "stuck" : word(phase(head));
+    }
+
+    private static String healing(int id, HealingReport.DeadBroker broker) {
+        return "Healing: "
+                + (broker.isDirectory()
+                        ? "a log directory of broker " + id + " has failed"
+                        : "broker " + id + " is dead")
+                + ", with " + Units.count(broker.replicas(), "replica") + "; "
+                + broker.verdict().reason() + ".";
     }
 
     private static void section(List<String> lines, String heading, List<String> entries) {
@@ -166,10 +223,6 @@ public record PlanReport(OperationZnodes.Stored stored) {
                 + "): " + waiting.reason();
     }
 
-    private static String lowerCase(PlanStatus.Phase phase) {
-        return phase.name().toLowerCase(Locale.ROOT);
-    }
-
     /** For {@link Output#result}. */
     public Map<String, Object> document() {
         return ImmutableMap.of(
@@ -179,8 +232,34 @@ public record PlanReport(OperationZnodes.Stored stored) {
                 controller(stored),
                 "drained",
                 stored.marks().drained(),
+                "draining",
+                draining.entrySet().stream()
+                        .map(each -> ImmutableMap.of("id", each.getKey(), "replicasLeft", each.getValue()))
+                        .toList(),
+                "healing",
+                healing.dead().keySet().stream().map(this::healingDocument).toList(),
                 "unreadable",
                 stored.unreadable());
+    }
+
+    private Map<String, Object> healingDocument(int id) {
+        HealingReport.DeadBroker broker = healing.dead().get(id);
+        return ImmutableMap.of(
+                "id",
+                id,
+                "directory",
+                broker.isDirectory(),
+                "replicas",
+                broker.replicas(),
+                "dueMs",
+                broker.dueMs(),
+                "state",
+                word(broker.verdict()));
+    }
+
+    /** A constant as options and documents spell it. */
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** The active controller, for a document. */
@@ -196,6 +275,9 @@ public record PlanReport(OperationZnodes.Stored stored) {
                 .put("createdMs", head.createdMs())
                 .put("phase", phase(head))
                 .put("blocked", blocked())
+                .put("stuck", isStuck(stored))
+                .put("continues", head.continues())
+                .put("accepted", head.accepted().stream().map(PlanReport::word).toList())
                 .put(
                         "moves",
                         ImmutableMap.of(
@@ -213,6 +295,8 @@ public record PlanReport(OperationZnodes.Stored stored) {
                 .put("bytesTotal", status.transfer().bytesTotal())
                 .put("bytesPerSecond", isCopying() ? status.transfer().bytesPerSecond() : 0)
                 .put("limitBytesPerSecond", head.bytesPerSecond())
+                .put("limitInForceBytesPerSecond", rate.map(PlanRate::inForce).orElse(OptionalLong.empty()))
+                .put("lowerRates", rate.flatMap(PlanRate::document))
                 .put("secondsLeft", secondsLeft())
                 .put("running", Lists.transform(status.running(), PlanReport::document))
                 .put(

@@ -2,14 +2,16 @@ package io.regent.cli.operations;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.HealingReport;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.ZnodeCopy;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
-/** Follows a plan to its end, and prints its progress. It only reads, so failovers do not concern it. Used once, by one thread. */
+/** Follows a plan, or the healing plan that continues it, to its end, and prints its progress. It only reads, so failovers do not concern it. Used once, by one thread. */
 public final class PlanWatch {
     private final OperatedCluster cluster;
     private final Output output;
@@ -18,6 +20,8 @@ public final class PlanWatch {
     private List<String> shownObstacles = List.of();
     private List<String> lastObstacles = List.of();
     private Optional<ZnodeCopy<PlanHead>> head = Optional.empty();
+
+    private Optional<PlanRate> rate = Optional.empty();
 
     public PlanWatch(OperatedCluster cluster, Output output, String planId) {
         this.cluster = cluster;
@@ -38,18 +42,26 @@ public final class PlanWatch {
 
     /** As {@link #follow()}, but the plan in the report has not ended if the time has run out. */
     public PlanReport follow(Duration timeout) {
-        return new PlanReport(new Polling(output, timeout)
-                .until(this::read, stored -> stored.openPlan().isEmpty()));
+        return PlanReport.read(
+                cluster,
+                new Polling(output, timeout)
+                        .until(this::read, stored -> stored.openPlan().isEmpty()));
     }
 
     private OperationZnodes.Stored read() {
         OperationZnodes.Stored stored = cluster.read();
-        if (stored.head().filter(found -> found.id().equals(planId)).isEmpty()) {
+        if (stored.head()
+                .filter(found -> found.id().equals(planId) || found.continues().equals(Optional.of(planId)))
+                .isEmpty()) {
             return replaced(stored);
         }
+        boolean isNewHead = !head.equals(Optional.of(stored.headZnode()));
         head = Optional.of(stored.headZnode());
         if (stored.openPlan().isPresent()) {
-            show(new PlanReport(stored));
+            if (isNewHead) {
+                rate = stored.openPlan().map(open -> PlanRate.read(cluster, open));
+            }
+            show(new PlanReport(stored, rate, new TreeMap<>(), HealingReport.NONE));
         }
         return stored;
     }

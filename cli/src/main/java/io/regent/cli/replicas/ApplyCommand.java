@@ -1,17 +1,20 @@
 package io.regent.cli.replicas;
 
+import com.google.common.collect.Sets;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Terminal;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.ClusterAccess;
 import io.regent.cli.operations.OperatedCluster;
 import io.regent.cli.operations.Output;
+import io.regent.cli.operations.PlanRate;
 import io.regent.cli.operations.PlanReport;
 import io.regent.cli.operations.PlanWatch;
 import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.Plan;
 import io.regent.metadata.PlanHead;
 import java.nio.file.Path;
@@ -21,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -36,7 +40,7 @@ import picocli.CommandLine.Spec;
         name = "apply",
         description = {
             "Have the controller make the moves of a plan, or of a file for kafka-reassign-partitions.sh.",
-            "Entries that no longer fit the cluster are listed and skipped."
+            "Entries that no longer fit the cluster are listed and skipped. An open plan is replaced if it is stuck."
         })
 final class ApplyCommand implements Callable<Integer> {
     /** More copies at a time only share the same disks and links. */
@@ -69,6 +73,9 @@ final class ApplyCommand implements Callable<Integer> {
     private boolean waits;
 
     @Mixin
+    private RiskOptions risks;
+
+    @Mixin
     private ClusterAccess access;
 
     @Spec
@@ -77,6 +84,7 @@ final class ApplyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CommandFailure.requireWithin("--moves-per-broker", movesPerBroker, 1, MAX_MOVES_PER_BROKER);
+        access.warnOfRateInBits();
         Reassignment wanted = ReassignmentReader.proposed(file);
         Output output = access.output();
         try (OperatedCluster cluster = access.open()) {
@@ -90,7 +98,10 @@ final class ApplyCommand implements Callable<Integer> {
                 if (!isComplete) {
                     output.note("The plan left out the partitions that are listed at the start; plan again.");
                 }
-                return exitCode(isComplete && end.hasSucceeded());
+                // A plan that healing has continued ends on other brokers than the file names.
+                return exitCode(isComplete
+                        && end.hasSucceeded()
+                        && end.stored().head().map(PlanHead::id).equals(planId));
             }
             List<String> lines = new ArrayList<>(report.lines());
             planId.ifPresent(id -> lines.add("To follow it: " + CommandLines.replicas(spec, "status")));
@@ -101,17 +112,24 @@ final class ApplyCommand implements Callable<Integer> {
 
     /** Empty if another command has changed the plan or the marks meanwhile. */
     private Optional<ApplyReport> store(OperatedCluster cluster, OperationZnodes.Stored stored, Reassignment wanted) {
-        if (stored.openPlan().isPresent()) {
+        if (stored.openPlan().isPresent() && !PlanReport.isStuck(stored)) {
             throw new CommandFailure(Terminal.printable("plan "
                     + stored.openPlan().get().id() + " has not ended, and a cluster runs one at a time; see it with \""
                     + CommandLines.replicas(spec, "status") + "\", or end it with \""
                     + CommandLines.replicas(spec, "cancel") + "\""));
         }
-        OperatedCluster.WithMinIsr completed = cluster.withMinIsr(cluster.image(stored.marks()));
+        OperatedCluster.WithMinIsr completed =
+                cluster.withMinIsr(cluster.withOfflineReplicas(cluster.image(stored.marks())));
         ClusterImage image = completed.image();
-        Approval approval = Approval.of(wanted, image);
+        Set<PartitionId> refusing = cluster.refusingWrites(image);
+        Approval ofFile = Approval.of(wanted, image, move -> accepted(List.of(move), refusing));
+        Approval approval = ofFile.moves().isEmpty()
+                ? ofFile
+                : ofFile.replacing(cluster.await(cluster.znodes().unsettledMoves(stored)), image);
         completed.gap().ifPresent(gap -> {
-            approval.requireNoReductionBelowUnknownMinIsr(image, gap);
+            if (!risks.accepted().contains(PlanHead.Risk.REFUSED_WRITES)) {
+                approval.requireNoReductionBelowUnknownMinIsr(image, gap);
+            }
             access.output()
                     .note(Terminal.printable("Cannot read " + gap + ", so the moves are not checked against it."));
         });
@@ -119,25 +137,41 @@ final class ApplyCommand implements Callable<Integer> {
         BrokerMarks marks = stored.marks().withDrained(drain);
         Optional<Plan> plan = approval.moves().isEmpty()
                 ? Optional.empty()
-                : Optional.of(plan(approval.movesWithSizes(cluster.disks(image).values()), drain));
+                : Optional.of(plan(
+                        approval.movesWithSizes(cluster.disks(image).values()),
+                        drain,
+                        accepted(approval.moves(), refusing)));
         boolean isStored = plan.isPresent()
                 ? cluster.await(cluster.znodes().storePlan(stored, plan.get(), marks))
                 : marks.equals(stored.marks()) || cluster.await(cluster.znodes().setMarks(stored, marks));
-        return isStored ? Optional.of(new ApplyReport(approval, plan, drain, stored)) : Optional.empty();
+        return isStored
+                ? Optional.of(new ApplyReport(
+                        approval, plan, plan.map(each -> PlanRate.read(cluster, each.head())), drain, stored))
+                : Optional.empty();
     }
 
-    private Plan plan(List<Move> moves, SortedSet<Integer> drain) {
+    /** A partition that refuses writes already risks nothing by a move, unless that lowers its number of replicas. */
+    private Set<PlanHead.Risk> accepted(List<Move> moves, Set<PartitionId> refusing) {
+        return moves.stream()
+                        .anyMatch(move -> refusing.contains(move.partition())
+                                && move.to().size() >= move.from().size())
+                ? Sets.union(risks.accepted(), Set.of(PlanHead.Risk.REFUSED_WRITES))
+                : risks.accepted();
+    }
+
+    private Plan plan(List<Move> moves, SortedSet<Integer> drain, Set<PlanHead.Risk> accepted) {
         String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong(), ID_DIGITS);
         return new Plan(
                 new PlanHead(
-                        id,
-                        PlanHead.Origin.OPERATOR,
-                        System.currentTimeMillis(),
-                        moves.size(),
-                        drain,
-                        PlanHead.Command.RUN,
-                        bytesPerSecond,
-                        movesPerBroker),
+                                id,
+                                PlanHead.Origin.OPERATOR,
+                                System.currentTimeMillis(),
+                                moves.size(),
+                                drain,
+                                PlanHead.Command.RUN,
+                                bytesPerSecond,
+                                movesPerBroker)
+                        .withAccepted(accepted),
                 moves);
     }
 

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
+import io.regent.cli.operations.PlanRate;
 import io.regent.cli.operations.PlanReport;
 import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.metadata.Move;
@@ -20,10 +21,16 @@ import java.util.SortedSet;
  * What {@code regent replicas apply} has stored, as text and as JSON. Pure.
  *
  * @param plan empty if no move was left
+ * @param rate of that plan
  * @param drained the brokers that the file marks
  * @param before the state in which the plan was stored
  */
-record ApplyReport(Approval approval, Optional<Plan> plan, SortedSet<Integer> drained, OperationZnodes.Stored before) {
+record ApplyReport(
+        Approval approval,
+        Optional<Plan> plan,
+        Optional<PlanRate> rate,
+        SortedSet<Integer> drained,
+        OperationZnodes.Stored before) {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         list(lines, "Skipped", approval.skipped());
@@ -33,7 +40,7 @@ record ApplyReport(Approval approval, Optional<Plan> plan, SortedSet<Integer> dr
         }
         if (!before.marks().drained().containsAll(drained)) {
             lines.add("Marked " + Output.brokers(drained)
-                    + " as drained: no new replicas until \"regent replicas release "
+                    + " for draining: no new replicas until \"regent replicas release "
                     + Joiner.on(',').join(drained) + "\".");
         }
         if (plan.isEmpty()) {
@@ -45,7 +52,12 @@ record ApplyReport(Approval approval, Optional<Plan> plan, SortedSet<Integer> dr
         }
         PlanHead head = plan.get().head();
         lines.add("Stored plan " + head.id() + ": " + Units.count(head.moveCount(), "move")
-                + (bytes() > 0 ? ", " + Units.bytes(bytes()) + " to copy" : "") + ", " + PlanReport.limit(head) + ".");
+                + (bytes() > 0 ? ", " + Units.bytes(bytes()) + " to copy" : "") + ", "
+                + rate.orElseThrow().text() + ".");
+        before.openPlan()
+                .ifPresent(open -> lines.add(
+                        "It replaces the stuck plan " + open.id() + ", whose other moves are reverted or left out."));
+        head.accepted().forEach(risk -> lines.add("Accepted risk: " + risk.consequence() + "."));
         list(lines, "Must wait", approval.waiting());
         blocked().ifPresent(lines::add);
         return lines;
@@ -82,6 +94,8 @@ record ApplyReport(Approval approval, Optional<Plan> plan, SortedSet<Integer> dr
                 .put("id", plan.map(each -> each.head().id()))
                 .put("moves", approval.moves().size())
                 .put("bytes", bytes())
+                .put("replaced", plan.flatMap(each -> before.openPlan()).map(PlanHead::id))
+                .put("lowerRates", rate.flatMap(PlanRate::document))
                 .put("inPlace", approval.inPlace())
                 .put("skipped", Lists.transform(approval.skipped(), ApplyReport::document))
                 .put("waiting", Lists.transform(approval.waiting(), ApplyReport::document))

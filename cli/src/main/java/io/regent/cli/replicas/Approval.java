@@ -1,5 +1,6 @@
 package io.regent.cli.replicas;
 
+import com.google.common.collect.Maps;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.BrokerIds;
@@ -12,6 +13,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
@@ -20,6 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +39,7 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
     record Obstacle(PartitionId partition, String reason) {}
 
     /** @throws CommandFailure with the place, if the file names an unknown broker or contradicts itself */
-    static Approval of(Reassignment file, ClusterImage image) {
+    static Approval of(Reassignment file, ClusterImage image, Function<Move, Set<PlanHead.Risk>> accepted) {
         Set<Integer> known = BrokerIds.known(image);
         file.drain().forEach((id, place) -> requireKnown(id, known, place));
         List<Move> moves = new ArrayList<>();
@@ -44,7 +49,7 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
             entry.replicas().stream().forEach(id -> requireKnown(id, known, entry.place()));
             Assignment present = image.assignment(entry.partition());
             Move move = move(entry, present, image);
-            MoveState state = MoveState.of(move, image);
+            MoveState state = MoveState.of(move, image, accepted.apply(move));
             if (state instanceof MoveState.Skipped skip) {
                 skipped.add(new Obstacle(move.partition(), skip.reason()));
             } else if (present.isReassigning() || !present.replicas().equals(move.to())) {
@@ -61,6 +66,25 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
                 skipped,
                 waiting,
                 staying(moves, file.drain().keySet(), image));
+    }
+
+    /**
+     * Adds a move for each running one of the replaced plan that the file leaves out, since it would otherwise copy without a throttle. A stuck
+     * one is reverted, and any other continues.
+     */
+    Approval replacing(List<Move> unsettled, ClusterImage image) {
+        SortedMap<PartitionId, Move> all = new TreeMap<>(Maps.uniqueIndex(moves, Move::partition));
+        for (Move old : unsettled) {
+            if (MoveState.isStuck(old.partition(), image)) {
+                Move back = new Move(old.partition(), old.topicId(), old.from(), old.from(), old.bytes());
+                if (MoveState.of(back, image) instanceof MoveState.Ready) {
+                    all.putIfAbsent(old.partition(), back);
+                }
+            } else if (MoveState.of(old, image) instanceof MoveState.Running) {
+                all.putIfAbsent(old.partition(), old);
+            }
+        }
+        return new Approval(List.copyOf(all.values()), inPlace, skipped, waiting, staying);
     }
 
     /** Whether the cluster is as the file wants it, once the moves are made. */
@@ -81,7 +105,7 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
                     .isPresent();
             if (move.to().size() < move.from().size() && !hasOwnSetting) {
                 throw new CommandFailure(Terminal.printable(move.partition() + " would have fewer replicas, and " + gap
-                        + " cannot be read; nothing was stored"));
+                        + " cannot be read; nothing was stored (--accept refused-writes overrides this)"));
             }
         }
     }

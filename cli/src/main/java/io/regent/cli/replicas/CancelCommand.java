@@ -10,6 +10,7 @@ import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,14 +35,22 @@ final class CancelCommand implements Callable<Integer> {
             description = "How long to wait for the controller, such as 30s (default: ${DEFAULT-VALUE}).")
     private Duration timeout;
 
+    @Option(
+            names = "--force",
+            description =
+                    "Revert moves even if their partitions then have fewer replicas in sync than min.insync.replicas, and refuse acks=all.")
+    private boolean force;
+
     @Override
     public Integer call() {
         Output output = access.output();
         try (OperatedCluster cluster = access.open()) {
-            Optional<PlanHead> cancelled =
-                    PlanControl.change(cluster, head -> head.withCommand(PlanHead.Command.CANCEL));
+            Optional<PlanHead> cancelled = PlanControl.change(
+                    cluster,
+                    head -> head.withCommand(PlanHead.Command.CANCEL)
+                            .withAccepted(force ? Set.of(PlanHead.Risk.REFUSED_WRITES) : Set.of()));
             if (cancelled.isEmpty()) {
-                PlanControl.print("There is no plan to cancel.", new PlanReport(cluster.read()), output);
+                PlanControl.print("There is no plan to cancel.", PlanReport.read(cluster, cluster.read()), output);
                 return Output.exitCode(true);
             }
             boolean isIgnored =

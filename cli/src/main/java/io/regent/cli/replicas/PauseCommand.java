@@ -23,7 +23,7 @@ final class PauseCommand implements Runnable {
                             head ->
                                     "Paused: no further move begins, and running moves finish. \"regent replicas resume\" continues the plan.")
                     .orElse("There is no plan to pause.");
-            PlanControl.print(outcome, new PlanReport(cluster.read()), access.output());
+            PlanControl.print(outcome, PlanReport.read(cluster, cluster.read()), access.output());
         }
     }
 }

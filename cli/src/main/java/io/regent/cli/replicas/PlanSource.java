@@ -9,6 +9,7 @@ import io.regent.cli.operations.BrokerQueries;
 import io.regent.cli.operations.ClusterAccess;
 import io.regent.cli.operations.OperatedCluster;
 import io.regent.cli.operations.Output;
+import io.regent.cli.operations.PlanReport;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import io.regent.controller.zk.registry.OperationZnodes;
@@ -43,7 +44,8 @@ final class PlanSource {
             names = "--brokers",
             paramLabel = "LIST",
             converter = BrokerList.Converter.class,
-            description = "With --from: the brokers, as 1,2,3 or with racks as 1:a,2:a,3:b. All others are emptied.")
+            description =
+                    "With --from: the brokers, as 1,2,3 or with racks as 1:a,2:a,3:b. All others are emptied, but only --drain marks them.")
     private BrokerList brokers;
 
     @Option(
@@ -101,10 +103,7 @@ final class PlanSource {
     private Loaded ofFile(Set<Integer> drain) {
         Layout layout = brokers.layoutOf(ReassignmentReader.current(from));
         requireKnown(drain, layout.brokers().keySet());
-        SortedSet<Integer> emptied = new TreeSet<>(drain);
-        emptied.addAll(
-                Sets.difference(layout.brokers().keySet(), brokers.racks().keySet()));
-        return new Loaded(layout.with(drain, Layout.State.DRAINED), emptied, List.of());
+        return new Loaded(layout.with(drain, Layout.State.DRAINED), new TreeSet<>(drain), List.of());
     }
 
     private Loaded ofCluster(ClusterAccess access, Set<Integer> drain, Goal.Measure measure) {
@@ -112,7 +111,7 @@ final class PlanSource {
             OperationZnodes.Stored stored = cluster.read();
             ClusterImage read = cluster.image(stored.marks());
             requireKnown(drain, BrokerIds.known(read));
-            OperatedCluster.WithMinIsr completed = cluster.withMinIsr(read);
+            OperatedCluster.WithMinIsr completed = cluster.withMinIsr(cluster.withOfflineReplicas(read));
             ClusterImage image = completed
                     .image()
                     .edit()
@@ -122,10 +121,35 @@ final class PlanSource {
             completed.gap().ifPresent(gap -> warnings.add("Cannot read " + gap + ", so the plan may violate it."));
             stored.openPlan()
                     .ifPresent(open -> warnings.add("Plan " + open.id()
-                            + " has not ended, so replicas are still moving; plan again when it has."));
+                            + (PlanReport.isStuck(stored)
+                                    ? " is stuck; applying this plan replaces it."
+                                    : " has not ended, so replicas are still moving; plan again when it has.")));
             Map<Integer, BrokerDisks> disks = sizes == null ? disks(cluster.disks(image), measure, warnings) : Map.of();
-            return new Loaded(Layout.of(image, disks), new TreeSet<>(drain), warnings);
+            image.brokers().keySet().stream()
+                    .filter(id -> !image.offlineReplicas(id).isEmpty())
+                    .forEach(id -> warnings.add("A log directory of broker " + id + " has failed, with "
+                            + Units.count(image.offlineReplicas(id).size(), "replica") + "."));
+            disks.forEach((id, reported) -> leftovers(id, reported, image).ifPresent(warnings::add));
+            Set<PartitionId> refusing = cluster.refusingWrites(image);
+            Layout layout = Layout.of(image, disks)
+                    .withEach(each -> refusing.contains(each.id())
+                            ? each.withMinIsr(each.origin().size())
+                            : each);
+            return new Loaded(layout, new TreeSet<>(drain), warnings);
         }
+    }
+
+    /** Kafka's brokers keep the logs of replicas that were moved away while they were down. */
+    private static Optional<String> leftovers(int id, BrokerDisks reported, ClusterImage image) {
+        long bytes = reported.logBytes().entrySet().stream()
+                .filter(log ->
+                        !image.assignment(log.getKey()).stored().replicas().contains(id))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+        return bytes == 0
+                ? Optional.empty()
+                : Optional.of("Broker " + id + " stores " + Units.bytes(bytes)
+                        + " in logs that are not assigned to it, which the table leaves out.");
     }
 
     private static Map<Integer, BrokerDisks> disks(

@@ -4,10 +4,12 @@ import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.regent.cli.common.Terminal;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
+import io.regent.cli.operations.PlanReport;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import io.regent.controller.plan.Proposal;
@@ -16,10 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -28,7 +31,7 @@ import java.util.function.Function;
  * @param saved empty for a dry run
  */
 record ProposalReport(
-        PlanSource.Loaded source, Goal.Measure measure, Proposal proposal, long bytesPerSecond, Optional<Saved> saved) {
+        PlanSource.Loaded source, Goal goal, Proposal proposal, long bytesPerSecond, Optional<Saved> saved) {
     /** Enough to recognize the topics; the JSON has all. */
     private static final int MAX_EXAMPLES = 5;
 
@@ -49,7 +52,7 @@ record ProposalReport(
         if (hasSizes()) {
             lines.add(
                     "Bytes:   " + Units.bytes(proposal.bytes()) + " (lower bound " + Units.bytes(proposal.bytesBound())
-                            + (measure == Goal.Measure.COUNT && proposal.bytesBound() < proposal.bytes()
+                            + (goal.measure() == Goal.Measure.COUNT && proposal.bytesBound() < proposal.bytes()
                                     ? " if only the smallest replicas were copied; a plan by count does not seek them"
                                     : "")
                             + ")");
@@ -58,10 +61,15 @@ record ProposalReport(
         } else {
             lines.add("Bytes and time are not known without sizes (see --sizes).");
         }
+        if (!source.layout().partitions().stream()
+                .allMatch(each -> goal.topics().test(each.id().topic()))) {
+            lines.add("Spread:  the chosen topics will have these replicas on each broker: "
+                    + Joiner.on(", ").withKeyValueSeparator(": ").join(chosenReplicas()));
+        }
         if (!source.drain().isEmpty()) {
             lines.add("Drains:  " + Output.brokers(source.drain()));
         }
-        source.warnings().forEach(warning -> lines.add("Warning: " + warning));
+        warnings().forEach(warning -> lines.add("Warning: " + warning));
         for (Proposal.Problem problem : proposal.problems()) {
             lines.add((problem.leavesGoalUnmet() ? "Not met: " : "Note:    ") + problem.message());
             if (!problem.partitions().isEmpty()) {
@@ -73,13 +81,39 @@ record ProposalReport(
         return lines;
     }
 
+    /** How many replicas of the goal's topics each broker has after the plan. */
+    private SortedMap<Integer, Integer> chosenReplicas() {
+        SortedMap<Integer, Integer> counts = new TreeMap<>(Maps.transformValues(
+                proposal.brokers(), change -> change.after().replicas()));
+        source.layout().partitions().stream()
+                .filter(each -> !goal.topics().test(each.id().topic()))
+                .flatMapToInt(each -> each.replicas().stream())
+                .forEach(id -> counts.merge(id, -1, Integer::sum));
+        return counts;
+    }
+
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>(source.warnings());
+        chosenReplicas().forEach((id, chosen) -> {
+            int others = proposal.brokers().get(id).after().replicas() - chosen;
+            if (others > 0 && (source.drain().contains(id) || goal.successors().containsKey(id))) {
+                warnings.add("Broker " + id + " keeps " + Units.count(others, "replica")
+                        + " of topics that are not chosen.");
+            }
+        });
+        return warnings;
+    }
+
     private TextTable table() {
         TextTable table = new TextTable("BROKER", "RACK", "STATE", "REPLICAS", "LEADERS", "BYTES");
         proposal.brokers()
                 .forEach((id, change) -> table.row(
                         id.toString(),
                         Terminal.printable(broker(id).rack().orElse("-")),
-                        broker(id).state().name().toLowerCase(Locale.ROOT),
+                        broker(id).state() == Layout.State.DRAINED
+                                        && change.before().replicas() > 0
+                                ? "draining"
+                                : PlanReport.word(broker(id).state()),
                         change(change, load -> Units.number(load.replicas())),
                         change(change, load -> Units.number(load.leaders())),
                         hasSizes() ? change(change, load -> Units.bytes(load.bytes())) : "-"));
@@ -113,6 +147,7 @@ record ProposalReport(
 
     /** For {@link Output#result}. */
     Map<String, Object> document() {
+        SortedMap<Integer, Integer> chosen = chosenReplicas();
         return ImmutableMap.<String, Object>builder()
                 .put("file", saved.map(Saved::file))
                 .put("goalMet", meetsGoal())
@@ -127,13 +162,15 @@ record ProposalReport(
                 .put("drain", source.drain())
                 .put(
                         "brokers",
-                        proposal.brokers().keySet().stream().map(this::document).toList())
+                        proposal.brokers().keySet().stream()
+                                .map(id -> document(id, chosen.get(id)))
+                                .toList())
                 .put("problems", Lists.transform(proposal.problems(), ProposalReport::document))
-                .put("warnings", source.warnings())
+                .put("warnings", warnings())
                 .buildOrThrow();
     }
 
-    private Map<String, Object> document(int id) {
+    private Map<String, Object> document(int id, int chosenReplicas) {
         Proposal.BrokerChange change = proposal.brokers().get(id);
         return ImmutableMap.of(
                 "id",
@@ -146,6 +183,8 @@ record ProposalReport(
                 document(change.before()),
                 "after",
                 document(change.after()),
+                "chosenReplicas",
+                chosenReplicas,
                 "bytesReceived",
                 ifSized(change.bytesReceived()),
                 "bytesSent",

@@ -1,9 +1,11 @@
 package io.regent.cli.replicas;
 
+import com.google.common.collect.Sets;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.ClusterAccess;
 import io.regent.cli.operations.OperatedCluster;
+import io.regent.cli.operations.PlanRate;
 import io.regent.cli.operations.PlanReport;
 import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.metadata.PlanHead;
@@ -15,7 +17,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code regent replicas resume}. */
-@Command(name = "resume", description = "Continue a paused plan, or change the rate of a running one.")
+@Command(
+        name = "resume",
+        description = "Continue a paused plan, or change the rate or the protections of a running one.")
 final class ResumeCommand implements Runnable {
     @Mixin
     private ClusterAccess access;
@@ -27,23 +31,29 @@ final class ResumeCommand implements Runnable {
                     "The bytes per second that each broker may send and receive, such as 50MB, or none (default: as before).")
     private String rate;
 
+    @Mixin
+    private RiskOptions risks;
+
     @Override
     public void run() {
         Optional<OptionalLong> limit = Optional.ofNullable(rate).map(ResumeCommand::limit);
+        access.warnOfRateInBits();
         try (OperatedCluster cluster = access.open()) {
             Optional<PlanHead> resumed = PlanControl.change(
                     cluster,
                     head -> PlanControl.requireNotCancelled(head)
                             .withCommand(PlanHead.Command.RUN)
+                            .withAccepted(Sets.union(head.accepted(), risks.accepted()))
                             .withRate(limit.orElse(head.bytesPerSecond())));
             OperationZnodes.Stored stored = cluster.read();
             if (resumed.isEmpty()) {
                 stored.head().ifPresent(PlanControl::requireNotCancelled);
             }
             PlanControl.print(
-                    resumed.map(head -> "The plan continues, " + PlanReport.limit(head) + ".")
+                    resumed.map(head -> "The plan continues, "
+                                    + PlanRate.read(cluster, head).text() + ".")
                             .orElse("There is no plan to resume."),
-                    new PlanReport(stored),
+                    PlanReport.read(cluster, stored),
                     access.output());
         }
     }

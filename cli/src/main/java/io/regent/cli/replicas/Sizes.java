@@ -21,16 +21,7 @@ record Sizes(Map<PartitionId, Long> logBytes, Map<Integer, Long> roomBytes, List
         SortedMap<Integer, Layout.Broker> brokers = new TreeMap<>(layout.brokers());
         roomBytes.forEach((id, room) -> brokers.computeIfPresent(
                 id, (same, broker) -> new Layout.Broker(broker.rack(), broker.state(), OptionalLong.of(room))));
-        List<Layout.Partition> partitions = layout.partitions().stream()
-                .map(each -> new Layout.Partition(
-                        each.id(),
-                        each.topicId(),
-                        each.replicas(),
-                        each.isr(),
-                        each.minIsr(),
-                        logBytes.getOrDefault(each.id(), 0L),
-                        each.pinned()))
-                .toList();
-        return new Layout(brokers, partitions, true);
+        return new Layout(brokers, layout.partitions(), true)
+                .withEach(each -> each.withBytes(logBytes.getOrDefault(each.id(), 0L)));
     }
 }

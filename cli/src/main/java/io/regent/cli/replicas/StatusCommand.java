@@ -21,8 +21,8 @@ final class StatusCommand implements Runnable {
         Output output = access.output();
         try (OperatedCluster cluster = access.open()) {
             OperationZnodes.Stored stored = cluster.read();
-            PlanReport report =
-                    new PlanReport(stored.openPlan().isPresent() ? cluster.readAfterTakeover(output) : stored);
+            PlanReport report = PlanReport.read(
+                    cluster, stored.openPlan().isPresent() ? cluster.readAfterTakeover(output) : stored);
             output.result(report.lines(), report.document());
         }
     }

@@ -168,16 +168,12 @@ class MaintenanceTest {
     }
 
     @Test
-    void leaveReleasesADrainedBrokerOnlyIfItIsNotInMaintenance() {
-        OperatedCluster operated = cluster.operated();
-        assertThat(operated.setMarks(
-                        operated.read(),
-                        BrokerMarks.NONE.withDrained(Set.of(1, 2)).withMaintenance(Set.of(2), 0)))
-                .isTrue();
+    void leaveReleasesADrainedBrokerThatHasNotBeenInMaintenance() throws Exception {
+        cluster.operated().setMarks(cluster.operated().read(), BrokerMarks.NONE.withDrained(Set.of(2)));
 
-        cluster.run("maintenance leave 1 2 --timeout 60s").exitsWith(0);
-
-        assertThat(operated.read().marks()).isEqualTo(BrokerMarks.NONE.withDrained(Set.of(2)));
+        assertThat(cluster.run("maintenance leave 2 --json").exitsWith(0).json().get("released"))
+                .hasToString("[2]");
+        assertThat(cluster.operated().read().marks()).isEqualTo(BrokerMarks.NONE);
     }
 
     @Test

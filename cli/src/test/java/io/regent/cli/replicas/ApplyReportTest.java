@@ -2,6 +2,7 @@ package io.regent.cli.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cli.operations.PlanRate;
 import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
@@ -32,6 +33,7 @@ class ApplyReportTest {
         ApplyReport report = new ApplyReport(
                 new Approval(moves, 0, List.of(), List.of(), List.of()),
                 Optional.of(new Plan(head, moves)),
+                Optional.of(new PlanRate(head.bytesPerSecond(), Optional.of(List.of()))),
                 new TreeSet<>(),
                 before);
 

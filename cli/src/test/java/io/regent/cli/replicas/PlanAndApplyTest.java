@@ -55,7 +55,7 @@ class PlanAndApplyTest {
         assertThat(cluster.operated().image().hostsAny(3)).isFalse();
 
         assertThat(cluster.run("replicas apply " + file).exitsWith(0).out()).contains("There is nothing to do.");
-        assertThat(cluster.run("replicas plan --json")
+        assertThat(cluster.run("replicas plan --drain 3 --json")
                         .exitsWith(0)
                         .json()
                         .get("moves")
@@ -119,13 +119,14 @@ class PlanAndApplyTest {
     }
 
     @Test
-    void aSecondPlanIsRefusedWhileTheFirstWaits() throws Exception {
+    void aSecondPlanIsRefusedWhileTheFirstIsPaused() throws Exception {
         cluster.createTopic("waiting", Map.of(), List.of(List.of(1, 2)));
         cluster.run("maintenance enter 3 --force").exitsWith(0);
         Path file = file("{\"topic\":\"waiting\",\"partition\":0,\"replicas\":[1,3]}");
 
         assertThat(cluster.run("replicas apply " + file).exitsWith(0).out())
                 .contains("waiting-0: broker 3 is in maintenance");
+        cluster.run("replicas pause").exitsWith(0);
         assertThat(cluster.run("replicas apply " + file).exitsWith(1).err())
                 .contains("has not ended", "regent replicas status", "regent replicas cancel");
 

@@ -127,7 +127,7 @@ class PlanControlTest {
         store("cancelled", PlanHead.Command.RUN);
         awaitStatus(status -> status.runningCount() == 1);
 
-        assertThat(cluster.run("replicas cancel").exitsWith(0).out()).contains("Drained: broker 1");
+        assertThat(cluster.run("replicas cancel").exitsWith(0).out()).contains("Broker 1: draining");
 
         assertThat(replicas("cancelled")).isEqualTo(Replicas.of(1));
         assertThat(cluster.operated().image().topic("cancelled").orElseThrow().config())

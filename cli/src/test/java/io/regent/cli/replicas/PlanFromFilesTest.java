@@ -4,9 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.regent.cli.operations.CommandCluster;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +63,7 @@ class PlanFromFilesTest {
     }
 
     @Test
-    void aBrokerThatIsLeftOutIsEmptiedAndSizesGiveBytesAndTime() throws IOException {
+    void aBrokerThatIsLeftOutIsEmptiedButNotMarkedAndSizesGiveBytesAndTime() throws IOException {
         JsonNode report = plan(
                         "--brokers",
                         "2:a,3:b",
@@ -68,7 +76,7 @@ class PlanFromFilesTest {
                         "--json")
                 .json();
 
-        assertThat(report.get("drain")).hasToString("[1]");
+        assertThat(report.get("drain")).isEmpty();
         assertThat(report.get("bytes").asLong()).isEqualTo(300_000_000);
         assertThat(report.get("seconds").asLong()).isEqualTo(30);
         assertThat(report.get("warnings")).hasToString("[\"The log directory /two of broker 1 has failed.\"]");
@@ -100,6 +108,59 @@ class PlanFromFilesTest {
                 .containsExactly("c-0 3");
     }
 
+    /** Brokers 1 to 3 hold an old topic, and orders is even over brokers 1 to 6. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3 | --topics orders --replication-factor 2 | 0  | 4 4 4 4 4 4
+            2 | --topics orders --replication-factor 3 | 12 | 6 6 6 6 6 6
+            3 | --topics orders                        | 0  | 6 6 6 6 6 6
+            3 | --topics orders --rebalance            | 18 | 0 0 0 12 12 12
+            3 | --drain 7                              | 3  | 36 36 36 7 7 7 0
+            """)
+    void aPlanCopiesOnlyWhatWasAskedForAndKeepsItsTopicsSpread(int factor, String options, int copies, String spread)
+            throws IOException {
+        List<Move> layout = new ArrayList<>();
+        IntStream.range(0, 30).forEach(number -> layout.add(at("old", number, IntStream.of(1, 2, 3))));
+        IntStream.range(0, 12)
+                .forEach(number -> layout.add(at(
+                        "orders",
+                        number,
+                        IntStream.range(number, number + factor).map(i -> i % 6 + 1))));
+        IntStream.range(0, options.contains("7") ? 3 : 0)
+                .forEach(number -> layout.add(at("small", number, IntStream.of(7))));
+        PlanWriter.write(from, layout, new TreeSet<>());
+
+        JsonNode report =
+                plan("--brokers 1,2,3,4,5,6 --json", options).exitsWith(0).json();
+
+        assertThat(report.get("copies").asInt()).isEqualTo(copies);
+        assertThat(String.join(" ", report.findValuesAsText("chosenReplicas"))).isEqualTo(spread);
+    }
+
+    private static Move at(String topic, int number, IntStream brokers) {
+        Replicas replicas = Replicas.of(brokers.toArray());
+        return new Move(new PartitionId(topic, number), TopicId.NONE, replicas, replicas, 0);
+    }
+
+    @Test
+    void aSuccessorTakesThePlacesOfABrokerExceptInExcludedTopics() {
+        assertThat(plan("--brokers 1,2,3,4 --replace 1:4 --exclude-topics c --out", out.toString())
+                        .exitsWith(0)
+                        .out())
+                .contains("Broker 1 keeps 1 replica");
+        Reassignment file = ReassignmentReader.proposed(out);
+        assertThat(file.entries())
+                .map(each -> each.partition() + " " + each.replicas())
+                .containsExactly("a-b-0 [4, 2]", "a-b-1 [2, 4]");
+        assertThat(file.drain()).isEmpty();
+    }
+
+    @Test
+    void aRateThatLooksLikeBitsGetsAWarning() {
+        assertThat(plan("--brokers 1,2 --rate 100Mb").err()).contains("not bits");
+        assertThat(plan("--brokers 1,2 --rate 100MB").err()).isEmpty();
+    }
+
     @Test
     void anEvenClusterGetsAValidEmptyPlan() {
         assertThat(plan("--brokers", "1,2", "--out", out.toString()).out()).contains("There is nothing to move.");
@@ -116,6 +177,11 @@ class PlanFromFilesTest {
             --brokers 1,2 --drain , | --drain names no broker
             --brokers 1,2 --topics a | matches no topic
             --brokers 1,2 --topics * | is not a regular expression
+            --brokers 1,2 --exclude-topics a | matches no topic
+            --brokers 1,2 --replace 1 | is not OLD:NEW
+            --brokers 1,2 --replace 1:9 | --replace names broker 9
+            --brokers 1,2 --replace 1:1 | cannot move replicas to broker 1
+            --brokers 1,2 --accept all | is not refused-writes, overload or full-disks
             --brokers 1,2 --by size | --by size needs --sizes
             --brokers 1,2 --replication-factor 0 | --replication-factor must be between 1 and
             --brokers 1,2 --dir elsewhere | --from plans without a cluster

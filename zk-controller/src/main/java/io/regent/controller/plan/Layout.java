@@ -10,6 +10,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
@@ -208,5 +209,15 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
 
     public Layout withEach(UnaryOperator<Partition> change) {
         return new Layout(brokers, partitions.stream().map(change).toList(), hasSizes);
+    }
+
+    /** The same layout without the limits that protect from these risks. */
+    public Layout accepting(Set<PlanHead.Risk> risks) {
+        SortedMap<Integer, Broker> next = new TreeMap<>(brokers);
+        if (risks.contains(PlanHead.Risk.FULL_DISKS)) {
+            next.replaceAll((id, broker) -> new Broker(broker.rack(), broker.state(), OptionalLong.empty()));
+        }
+        Layout layout = new Layout(next, partitions, hasSizes);
+        return risks.contains(PlanHead.Risk.REFUSED_WRITES) ? layout.withEach(each -> each.withMinIsr(1)) : layout;
     }
 }

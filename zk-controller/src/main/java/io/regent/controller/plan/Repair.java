@@ -163,7 +163,7 @@ final class Repair {
                 report(
                         p,
                         "cannot be spread over the racks",
-                        "no broker in a suitable rack has room for it; add or free disk space");
+                        "no broker in a suitable rack has room for it; add or free disk space, or give --accept full-disks");
                 return;
             }
             slots.put(slots.first(p) + i, broker);

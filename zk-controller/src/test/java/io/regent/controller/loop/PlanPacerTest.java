@@ -153,7 +153,7 @@ class PlanPacerTest extends LoopFixture {
                 5)))));
         pass(50);
         deliver(new StoreEvent.MovesRead(
-                TERM, "p", List.of(new Move(MOVED, TopicId.NONE, Replicas.of(1, 2), Replicas.of(1, 3), BYTES))));
+                TERM, "p", List.of(new Move(MOVED, TopicId.NONE, Replicas.of(1, 2), Replicas.of(1, 2, 3), BYTES))));
     }
 
     private PlanStatus status() {

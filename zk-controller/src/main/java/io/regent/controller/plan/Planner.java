@@ -84,7 +84,7 @@ public final class Planner {
 
     /** @return whether the number of copies is proven to be the least for this evenness */
     private static boolean evenOutCounts(Slots slots, List<Layout.Partition> partitions, Problems problems) {
-        ReplicaExchanges exchanges = new ReplicaExchanges(slots, partitions);
+        ReplicaExchanges exchanges = new ReplicaExchanges(slots);
         boolean isOptimal = Chains.evenOut(exchanges, slots.brokers);
         TopicExchanges.evenOut(slots, exchanges);
         long largest =

@@ -108,7 +108,7 @@ final class Repair {
 
     private Optional<String> unavailable(int p) {
         if (countIn(p, State.ABSENT) > 0) {
-            return Optional.of("one of its brokers is down for maintenance; plan again when it is back");
+            return Optional.of("one of its brokers is down, but in maintenance or not due for healing; plan again when it is back");
         }
         return countIn(p, State.DEAD) == slots.originCount(p)
                         && partitions
@@ -170,9 +170,18 @@ final class Repair {
             inRack[brokers.rack(broker)]++;
         }
         reorderable.set(p, !goal.onlyNeeded());
+        excludeDroppedForLag(p);
         release(p);
-        successors(p).forEach(successor -> reportSuccessor(p, successor));
+        successors(p).distinct().forEach(successor -> reportSuccessor(p, successor));
     }
+
+/** The later steps must not exchange a replica that is in sync for a lagging one that a lower replication factor has dropped. */
+private void excludeDroppedForLag(int p) {
+if (factor(p) < slots.originCount(p)) {
+Layout.Partition partition = partitions.get(p);
+slots.exclude(p, partition.replicas().without(partition.isr()).filter(id -> !slots.holds(p, brokers.numberOf(id))));
+}
+}
 
     /** The brokers that the goal names for the partition's replicas. */
     private IntStream successors(int p) {
@@ -185,6 +194,9 @@ final class Repair {
         String broker = "broker " + brokers.id(successor);
         PartitionId id = partitions.get(p).id();
         if (slots.holds(p, successor) && slots.isCopy(p, successor)) {
+if (factor(p) >= slots.originCount(p) && successors(p).filter(each -> each == successor).count() > 1) {
+problems.add(id, "can move only one replica to " + broker, "the others move to other brokers", false);
+}
             if (brokers.hasRacks() && slots.inRackOf(p, successor) > 1 && !sharedRack(p)) {
                 problems.add(
                         id, "will have two replicas in one rack", broker + " is in the rack of another replica", false);
@@ -265,7 +277,7 @@ final class Repair {
     }
 
     private boolean isNew(int p, int broker) {
-        return slots.isCopy(p, broker) && !slots.holds(p, broker) && !slots.isOffline(p, broker);
+        return slots.isCopy(p, broker) && !slots.holds(p, broker) && !slots.isExcluded(p, broker);
     }
 
     private boolean mustKeep(int broker) {
@@ -277,7 +289,7 @@ final class Repair {
         for (int i = 0; i < slots.originCount(p); i++) {
             int broker = slots.origin(p, i);
             if (brokers.mayKeep(broker)
-                    && !slots.isOffline(p, broker)
+                    && !slots.isExcluded(p, broker)
                     && !slots.holds(p, broker)
                     && (best == Slots.NONE || staysBefore(p, broker, best))) {
                 best = broker;

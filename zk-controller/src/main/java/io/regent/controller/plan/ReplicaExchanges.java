@@ -2,7 +2,6 @@ package io.regent.controller.plan;
 
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
 import java.util.stream.Stream;
 
 /** Replicas as the units of {@link Chains}. The cost is the number of copies; of equally cheap replicas, the best for its topic moves. */
@@ -22,15 +21,13 @@ final class ReplicaExchanges implements Exchanges {
 
     private final Slots slots;
     private final Destinations destinations;
-    private final List<Layout.Partition> partitions;
     private final BitSet shrinking = new BitSet();
     private final Samples samples;
     private final long largeBytes;
     private int fullSamplesLeft;
 
-    ReplicaExchanges(Slots slots, List<Layout.Partition> partitions) {
+    ReplicaExchanges(Slots slots) {
         this.slots = slots;
-        this.partitions = partitions;
         destinations = new Destinations(slots);
         samples = new Samples(slots);
         fullSamplesLeft = slots.slotCount() / FULL_SAMPLE_DIVISOR;
@@ -58,21 +55,11 @@ final class ReplicaExchanges implements Exchanges {
 
     /** What the move adds to the cost of the plan, or {@link #IMPOSSIBLE}. */
     int cost(int slot, int to) {
-        return isAllowed(slot, to) ? addedPrice(slot, to) : IMPOSSIBLE;
+        return slots.mayMove(slot, to) ? addedPrice(slot, to) : IMPOSSIBLE;
     }
 
     private int addedPrice(int slot, int to) {
         return price(slots.partition(slot), to) - price(slots.partition(slot), slots.holder(slot));
-    }
-
-    private boolean isAllowed(int slot, int to) {
-        return slots.mayMove(slot, to) && !isDroppedForLag(slots.partition(slot), to);
-    }
-
-    private boolean isDroppedForLag(int partition, int broker) {
-        return shrinking.get(partition)
-                && !slots.isCopy(partition, broker)
-                && !partitions.get(partition).isr().contains(slots.brokers.id(broker));
     }
 
     @Override
@@ -134,7 +121,7 @@ final class ReplicaExchanges implements Exchanges {
         for (int i = 0; i < count && (i < sample || best == Slots.NONE); i++) {
             int slot = samples.next();
             int score = 2 * (slots.topicCount(slot, from) - slots.topicCount(slot, to));
-            if (score > bestScore && isAllowed(slot, to)) {
+            if (score > bestScore && slots.mayMove(slot, to)) {
                 score -= slots.size(slots.partition(slot)) > largeBytes ? 1 : 0;
                 if (score > bestScore && addedPrice(slot, to) <= cost) {
                     best = slot;

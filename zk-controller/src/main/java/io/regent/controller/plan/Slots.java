@@ -23,8 +23,8 @@ final class Slots {
 
     private final boolean onlyNeeded;
 
-    /** For each partition that has any, the ids of the brokers on which it is in a failed directory. */
-    private final Map<Integer, Replicas> offline = new HashMap<>();
+    /** For each partition that has any, the ids of the brokers that can neither keep nor get it. */
+    private final Map<Integer, Replicas> excluded = new HashMap<>();
 
     private final int[] firstOrigin;
     private final int[] origins;
@@ -61,9 +61,7 @@ final class Slots {
             firstOrigin[p + 1] = firstOrigin[p] + size;
             firstSlot[p + 1] = firstSlot[p] + Math.max(size, replicationFactor);
             sizes[p] = all.get(p).bytes();
-            if (!all.get(p).offline().isEmpty()) {
-                offline.put(p, all.get(p).offline());
-            }
+exclude(p, all.get(p).offline());
         }
         int slots = firstSlot[all.size()];
         origins = new int[firstOrigin[all.size()]];
@@ -203,14 +201,18 @@ final class Slots {
         return Math.max(0, brokers.roomBytes(broker) - received[broker]);
     }
 
-    /** Whether the broker has the partition in a failed directory. It can neither keep nor get it then. */
-    boolean isOffline(int partition, int broker) {
-        return !offline.isEmpty()
-                && offline.getOrDefault(partition, Replicas.NONE).contains(brokers.id(broker));
+/** Keeps the partition off the brokers with these ids, such as those that have it in a failed directory. */
+void exclude(int partition, Replicas ids) {
+if (!ids.isEmpty()) { excluded.merge(partition, ids, Replicas::union); }
+}
+
+    boolean isExcluded(int partition, int broker) {
+        return !excluded.isEmpty()
+                && excluded.getOrDefault(partition, Replicas.NONE).contains(brokers.id(broker));
     }
 
     boolean fits(int partition, int broker) {
-        if (isOffline(partition, broker)) {
+        if (isExcluded(partition, broker)) {
             return false;
         }
         return brokers.roomBytes(broker) == Long.MAX_VALUE

@@ -57,8 +57,15 @@ final class LeaveCommand implements Callable<Integer> {
             // A drained broker may be retired, and has nothing to return to.
             SortedSet<Integer> returning = new TreeSet<>(Sets.difference(ids, released));
             ProgressLine progress = new ProgressLine(output);
-            Recovery recovery =
-                    polling.until(() -> advance(returning, cluster, polling, progress), Recovery::isComplete);
+            Recovery recovery = polling.until(
+                    () -> advance(returning, cluster, polling, progress),
+                    each -> each.notLive().isEmpty());
+            if (recovery.notLive().isEmpty() && !recovery.isComplete()) {
+                if (!recovery.isInSync()) {
+                    noteFailedDirectories(returning, cluster, output);
+                }
+                recovery = polling.until(() -> advance(returning, cluster, polling, progress), Recovery::isComplete);
+            }
             output.result(lines(returning, released, recovery), document(ids, released, recovery));
             return Output.exitCode(recovery.isComplete());
         }
@@ -76,6 +83,16 @@ final class LeaveCommand implements Callable<Integer> {
         return cluster.setMarks(stored, marks.withoutMaintenance(ids).withoutDrained(released))
                 ? Optional.of(released)
                 : Optional.empty();
+    }
+
+    /** The command still waits for these replicas, since a plan, healing or a restart may restore them. */
+    private static void noteFailedDirectories(Set<Integer> ids, OperatedCluster cluster, Output output) {
+        ClusterImage image = cluster.withOfflineReplicas(cluster.image());
+        for (int id : Sets.filter(ids, each -> !image.offlineReplicas(each).isEmpty())) {
+            output.note("A log directory of broker " + id + " has failed, so "
+                    + Units.count(image.offlineReplicas(id).size(), "replica")
+                    + " cannot catch up. Repair it and restart the broker, or see \"regent replicas plan\".");
+        }
     }
 
     /** Reads what is missing, and requests the elections once the brokers are in sync. */

@@ -48,6 +48,9 @@ record ApplyReport(
                     approval.isComplete()
                             ? "There is nothing to do."
                             : "There is nothing to do that this file allows; plan again.");
+            before.openPlan()
+                    .ifPresent(open -> lines.add(
+                            "The stuck plan " + open.id() + " stays open; end it with \"regent replicas cancel\"."));
             return lines;
         }
         PlanHead head = plan.get().head();

@@ -70,21 +70,27 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
 
     /**
      * Adds a move for each running one of the replaced plan that the file leaves out, since it would otherwise copy without a throttle. A stuck
-     * one is reverted, and any other continues.
+     * one is reverted, and any other continues. One that cannot be reverted is listed as skipped.
      */
     Approval replacing(List<Move> unsettled, ClusterImage image) {
         SortedMap<PartitionId, Move> all = new TreeMap<>(Maps.uniqueIndex(moves, Move::partition));
+        List<Obstacle> left = new ArrayList<>(skipped);
         for (Move old : unsettled) {
-            if (MoveState.isStuck(old.partition(), image)) {
-                Move back = new Move(old.partition(), old.topicId(), old.from(), old.from(), old.bytes());
-                if (MoveState.of(back, image) instanceof MoveState.Ready) {
-                    all.putIfAbsent(old.partition(), back);
+            if (!all.containsKey(old.partition()) && MoveState.of(old, image) instanceof MoveState.Running) {
+                Move next = MoveState.isStuck(old.partition(), image)
+                        ? new Move(old.partition(), old.topicId(), old.from(), old.from(), old.bytes())
+                        : old;
+                if (MoveState.of(next, image) instanceof MoveState.Skipped skip) {
+                    left.add(new Obstacle(
+                            old.partition(),
+                            "its stuck move to " + old.to() + " needs a new target, and is not reverted: "
+                                    + skip.reason()));
+                } else {
+                    all.put(old.partition(), next);
                 }
-            } else if (MoveState.of(old, image) instanceof MoveState.Running) {
-                all.putIfAbsent(old.partition(), old);
             }
         }
-        return new Approval(List.copyOf(all.values()), inPlace, skipped, waiting, staying);
+        return new Approval(List.copyOf(all.values()), inPlace, left, waiting, staying);
     }
 
     /** Whether the cluster is as the file wants it, once the moves are made. */

@@ -136,12 +136,13 @@ final class GoalOptions {
         requireMatch("--exclude-topics", excluded, names);
         Set<String> selected = names.stream().filter(selection()).collect(Collectors.toSet());
         boolean asksForChange = drain != null || replace != null || replicationFactor != null;
+        boolean balancesCluster = rebalance || (topics == null && !asksForChange);
         return new Goal(
                 selected::contains,
                 replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor),
                 measure,
                 asksForChange && !rebalance,
-                topics == null || rebalance,
+                balancesCluster,
                 successors());
     }
 

@@ -122,7 +122,7 @@ final class PlanSource {
             stored.openPlan()
                     .ifPresent(open -> warnings.add("Plan " + open.id()
                             + (PlanReport.isStuck(stored)
-                                    ? " is stuck; applying this plan replaces it."
+                                    ? " is stuck; applying a plan with moves replaces it."
                                     : " has not ended, so replicas are still moving; plan again when it has.")));
             Map<Integer, BrokerDisks> disks = sizes == null ? disks(cluster.disks(image), measure, warnings) : Map.of();
             image.brokers().keySet().stream()
@@ -182,7 +182,9 @@ final class PlanSource {
                     + unknown.getFirst() + "); the plan assumes 0 bytes.");
         }
         given.failedDirectories().forEach(directory -> warnings.add("The log directory " + directory + " has failed."));
-        return new Loaded(given.addTo(loaded.layout()), loaded.drain(), warnings);
+        // A cluster reports its failed directories itself, and the file may be older.
+        Layout layout = from == null ? loaded.layout() : given.addOfflineReplicasTo(loaded.layout());
+        return new Loaded(given.addTo(layout), loaded.drain(), warnings);
     }
 
     private static void requireKnown(Set<Integer> drain, Set<Integer> known) {

@@ -17,6 +17,7 @@ import io.regent.metadata.PartitionId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,11 +62,6 @@ record ProposalReport(
         } else {
             lines.add("Bytes and time are not known without sizes (see --sizes).");
         }
-        if (!source.layout().partitions().stream()
-                .allMatch(each -> goal.topics().test(each.id().topic()))) {
-            lines.add("Spread:  the chosen topics will have these replicas on each broker: "
-                    + Joiner.on(", ").withKeyValueSeparator(": ").join(chosenReplicas()));
-        }
         if (!source.drain().isEmpty()) {
             lines.add("Drains:  " + Output.brokers(source.drain()));
         }
@@ -104,20 +100,31 @@ record ProposalReport(
         return warnings;
     }
 
+    /** The last column is shown only if some topics are not chosen, since the totals then hide the skew of the others. */
     private TextTable table() {
-        TextTable table = new TextTable("BROKER", "RACK", "STATE", "REPLICAS", "LEADERS", "BYTES");
-        proposal.brokers()
-                .forEach((id, change) -> table.row(
-                        id.toString(),
-                        Terminal.printable(broker(id).rack().orElse("-")),
-                        broker(id).state() == Layout.State.DRAINED
-                                        && change.before().replicas() > 0
-                                ? "draining"
-                                : PlanReport.word(broker(id).state()),
-                        change(change, load -> Units.number(load.replicas())),
-                        change(change, load -> Units.number(load.leaders())),
-                        hasSizes() ? change(change, load -> Units.bytes(load.bytes())) : "-"));
+        String[] headings = {"BROKER", "RACK", "STATE", "REPLICAS", "LEADERS", "BYTES", "CHOSEN REPLICAS"};
+        boolean choosesAll = source.layout().partitions().stream()
+                .allMatch(each -> goal.topics().test(each.id().topic()));
+        int columns = choosesAll ? headings.length - 1 : headings.length;
+        TextTable table = new TextTable(Arrays.copyOf(headings, columns));
+        chosenReplicas().forEach((id, chosen) -> table.row(Arrays.copyOf(cells(id, chosen), columns)));
         return table;
+    }
+
+    private String[] cells(int id, int chosenAfter) {
+        Proposal.BrokerChange change = proposal.brokers().get(id);
+        int others = change.after().replicas() - chosenAfter;
+        return new String[] {
+            Integer.toString(id),
+            Terminal.printable(broker(id).rack().orElse("-")),
+            broker(id).state() == Layout.State.DRAINED && change.before().replicas() > 0
+                    ? "draining"
+                    : PlanReport.word(broker(id).state()),
+            change(change, load -> Units.number(load.replicas())),
+            change(change, load -> Units.number(load.leaders())),
+            hasSizes() ? change(change, load -> Units.bytes(load.bytes())) : "-",
+            change(change, load -> Units.number(load.replicas() - others))
+        };
     }
 
     private static String change(Proposal.BrokerChange change, Function<Proposal.Load, String> figure) {

@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads the output of {@code kafka-log-dirs.sh --describe}, also of several runs in one file. One thread. */
 final class SizesReader {
@@ -25,10 +27,12 @@ final class SizesReader {
     private final Map<PartitionId, Long> logBytes = new HashMap<>();
     private final Map<Integer, Long> roomBytes = new HashMap<>();
     private final List<String> failedDirectories = new ArrayList<>();
+    private final Map<Integer, Set<PartitionId>> survivingLogs = new HashMap<>();
     /** So that all partitions of a topic share its name. */
     private final Map<String, String> topics = new HashMap<>();
 
-    private record Directory(String path, boolean hasFailed, Optional<BrokerDisks.Volume> volume) {}
+    private record Directory(
+            String path, boolean hasFailed, Optional<BrokerDisks.Volume> volume, List<PartitionId> logs) {}
 
     private SizesReader() {}
 
@@ -59,7 +63,7 @@ final class SizesReader {
             throw place.failure(
                     "this object has no \"brokers\"; --sizes takes what kafka-log-dirs.sh --describe prints");
         }
-        return new Sizes(logBytes, roomBytes, failedDirectories);
+        return new Sizes(logBytes, roomBytes, failedDirectories, survivingLogs);
     }
 
     private void broker(JsonInput json) throws IOException {
@@ -86,6 +90,10 @@ final class SizesReader {
                 directory.volume().ifPresent(volumes::add);
             }
         }
+        if (directories.stream().anyMatch(Directory::hasFailed)) {
+            Set<PartitionId> surviving = survivingLogs.computeIfAbsent(id, broken -> new HashSet<>());
+            directories.forEach(directory -> surviving.addAll(directory.logs()));
+        }
         Layout.roomBytes(new BrokerDisks(Map.of(), volumes)).ifPresent(room -> roomBytes.put(id, room));
     }
 
@@ -93,6 +101,7 @@ final class SizesReader {
         json.beginObject("an entry of \"logDirs\"");
         String path = "without a name";
         boolean hasFailed = false;
+        List<PartitionId> logs = new ArrayList<>();
         long total = UNKNOWN_SPACE;
         long usable = UNKNOWN_SPACE;
         while (json.nextField(DIRECTORY_FIELDS)) {
@@ -104,7 +113,7 @@ final class SizesReader {
                 default -> {
                     json.beginArray("\"partitions\"");
                     while (json.nextElement()) {
-                        log(json);
+                        log(json).ifPresent(logs::add);
                     }
                 }
             }
@@ -114,11 +123,12 @@ final class SizesReader {
                 hasFailed,
                 usable == UNKNOWN_SPACE
                         ? Optional.empty()
-                        : Optional.of(new BrokerDisks.Volume(Math.max(total, usable), usable)));
+                        : Optional.of(new BrokerDisks.Volume(Math.max(total, usable), usable)),
+                logs);
     }
 
-    /** A future log is an unfinished copy for another directory of the same broker. */
-    private void log(JsonInput json) throws IOException {
+    /** Returns empty for a future log, which is an unfinished copy for another directory of the same broker. */
+    private Optional<PartitionId> log(JsonInput json) throws IOException {
         Place place = json.beginObject("an entry of \"partitions\"");
         PartitionId partition = null;
         Long size = null;
@@ -132,12 +142,12 @@ final class SizesReader {
                 default -> json.number("\"offsetLag\"", Long.MIN_VALUE, Long.MAX_VALUE);
             }
         }
-        if (!isFuture) {
-            logBytes.merge(
-                    JsonInput.required(partition, "partition", place),
-                    JsonInput.required(size, "size", place),
-                    Math::max);
+        if (isFuture) {
+            return Optional.empty();
         }
+        logBytes.merge(
+                JsonInput.required(partition, "partition", place), JsonInput.required(size, "size", place), Math::max);
+        return Optional.of(partition);
     }
 
     private PartitionId partition(JsonInput json) throws IOException {

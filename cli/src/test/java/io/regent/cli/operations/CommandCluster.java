@@ -87,6 +87,15 @@ public final class CommandCluster implements AutoCloseable {
     }
 
     public void start(int id) {
+        start(id, directory.resolve("logs-" + id).toString());
+    }
+
+    /** Starts the broker without its logs: one of its directories is empty, and the other cannot be opened. */
+    public void startWithFailedDirectory(int id) throws IOException {
+        start(id, directory.resolve("spare-" + id) + "," + Files.createTempFile(directory, "failed", ""));
+    }
+
+    private void start(int id, String logDirs) {
         brokers.put(
                 id,
                 BrokerServer.start(BrokerConfig.fromMap(Map.of(
@@ -99,7 +108,7 @@ public final class CommandCluster implements AutoCloseable {
                         "listeners",
                         "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, unused -> TestPorts.next()),
                         "log.dirs",
-                        directory.resolve("logs-" + id).toString(),
+                        logDirs,
                         "log.cleaner.enable",
                         "false",
                         "min.insync.replicas",

@@ -115,6 +115,7 @@ class PlanFromFilesTest {
             2 | --topics orders --replication-factor 3 | 12 | 6 6 6 6 6 6
             3 | --topics orders                        | 0  | 6 6 6 6 6 6
             3 | --topics orders --rebalance            | 18 | 0 0 0 12 12 12
+            2 | --exclude-topics old --replication-factor 3 | 12 | 6 6 6 6 6 6
             3 | --drain 7                              | 3  | 36 36 36 7 7 7 0
             """)
     void aPlanCopiesOnlyWhatWasAskedForAndKeepsItsTopicsSpread(int factor, String options, int copies, String spread)
@@ -212,5 +213,24 @@ class PlanFromFilesTest {
 
     private CommandCluster.Result plan(String... options) {
         return CommandCluster.runAsTyped("replicas plan --from " + from + " " + String.join(" ", options));
+    }
+
+    @Test
+    void theTableShowsTheSkewOfTheChosenTopics() {
+        assertThat(plan("--brokers 1,2,3 --topics c --replication-factor 3").out())
+                .contains("CHOSEN REPLICAS")
+                .containsPattern("(?m)^1 .* 3 -> 3 .* 1 -> 1$")
+                .containsPattern("(?m)^3 .* 0 -> 1$");
+        assertThat(plan("--brokers 1,2,3").out()).doesNotContain("CHOSEN");
+    }
+
+    @Test
+    void aReplicaThatTheSizesShowToBeInAFailedDirectoryIsReplaced() throws IOException {
+        plan("--brokers 1,2,3 --replication-factor 2 --sizes", sizes(SIZES), "--out", out.toString())
+                .exitsWith(0);
+
+        assertThat(ReassignmentReader.proposed(out).entries())
+                .map(each -> each.partition() + " " + each.replicas())
+                .containsExactly("c-0 [3, 2]");
     }
 }

@@ -55,6 +55,8 @@ class StuckPlansTest {
                 .untilAsserted(() -> assertThat(cluster.run("replicas status").out())
                         .contains(": stuck", "Time left: unknown", "Healing: broker 4 is dead"));
         Path file = directory.resolve("next.json");
+        PlanWriter.write(file, List.of(), new TreeSet<>());
+        assertThat(cluster.run("replicas apply " + file).out()).contains("stays open", "regent replicas cancel");
 
         cluster.run("replicas plan --topics stuck --replace 4:2 --out " + file).exitsWith(0);
         assertThat(cluster.run("replicas apply " + file + " --wait")
@@ -128,6 +130,31 @@ class StuckPlansTest {
                 .doesNotContain("Drained");
         assertThat(cluster.run("maintenance status").out()).containsPattern("draining, \\d left");
         cluster.run("replicas release 4").exitsWith(0);
+    }
+
+    @Test
+    void aFailedDirectoryIsNamedAndItsReplicasAreReplaced() throws Exception {
+        cluster.createTopic("broken", Map.of(), List.of(List.of(1, 4)));
+        cluster.stop(4);
+        cluster.startWithFailedDirectory(4);
+        String failure = "A log directory of broker 4 has failed";
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(cluster.run("maintenance leave 4 --timeout 1s")
+                                .exitsWith(1)
+                                .out())
+                        .contains(failure));
+        Path file = directory.resolve("broken.json");
+
+        assertThat(cluster.run("replicas plan --topics broken --replace 1:2 --out " + file)
+                        .exitsWith(0)
+                        .out())
+                .contains(failure);
+        cluster.run("replicas apply " + file + " --wait").exitsWith(0);
+
+        assertThat(assignment("broken").replicas().toList()).containsExactlyInAnyOrder(2, 3);
+        cluster.stop(4);
+        cluster.start(4);
+        cluster.run("maintenance leave 4").exitsWith(0);
     }
 
     /** Returns what {@code apply} has printed. */

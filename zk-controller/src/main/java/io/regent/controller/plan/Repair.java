@@ -108,7 +108,8 @@ final class Repair {
 
     private Optional<String> unavailable(int p) {
         if (countIn(p, State.ABSENT) > 0) {
-            return Optional.of("one of its brokers is down, but in maintenance or not due for healing; plan again when it is back");
+            return Optional.of(
+                    "one of its brokers is down, but in maintenance or not due for healing; plan again when it is back");
         }
         return countIn(p, State.DEAD) == slots.originCount(p)
                         && partitions
@@ -175,13 +176,15 @@ final class Repair {
         successors(p).distinct().forEach(successor -> reportSuccessor(p, successor));
     }
 
-/** The later steps must not exchange a replica that is in sync for a lagging one that a lower replication factor has dropped. */
-private void excludeDroppedForLag(int p) {
-if (factor(p) < slots.originCount(p)) {
-Layout.Partition partition = partitions.get(p);
-slots.exclude(p, partition.replicas().without(partition.isr()).filter(id -> !slots.holds(p, brokers.numberOf(id))));
-}
-}
+    /** The later steps must not exchange a replica that is in sync for a lagging one that a lower replication factor has dropped. */
+    private void excludeDroppedForLag(int p) {
+        if (factor(p) < slots.originCount(p)) {
+            Layout.Partition partition = partitions.get(p);
+            slots.exclude(
+                    p,
+                    partition.replicas().without(partition.isr()).filter(id -> !slots.holds(p, brokers.numberOf(id))));
+        }
+    }
 
     /** The brokers that the goal names for the partition's replicas. */
     private IntStream successors(int p) {
@@ -194,9 +197,10 @@ slots.exclude(p, partition.replicas().without(partition.isr()).filter(id -> !slo
         String broker = "broker " + brokers.id(successor);
         PartitionId id = partitions.get(p).id();
         if (slots.holds(p, successor) && slots.isCopy(p, successor)) {
-if (factor(p) >= slots.originCount(p) && successors(p).filter(each -> each == successor).count() > 1) {
-problems.add(id, "can move only one replica to " + broker, "the others move to other brokers", false);
-}
+            if (factor(p) >= slots.originCount(p)
+                    && successors(p).filter(each -> each == successor).count() > 1) {
+                problems.add(id, "can move only one replica to " + broker, "the others move to other brokers", false);
+            }
             if (brokers.hasRacks() && slots.inRackOf(p, successor) > 1 && !sharedRack(p)) {
                 problems.add(
                         id, "will have two replicas in one rack", broker + " is in the rack of another replica", false);

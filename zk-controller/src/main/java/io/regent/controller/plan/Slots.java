@@ -61,7 +61,7 @@ final class Slots {
             firstOrigin[p + 1] = firstOrigin[p] + size;
             firstSlot[p + 1] = firstSlot[p] + Math.max(size, replicationFactor);
             sizes[p] = all.get(p).bytes();
-exclude(p, all.get(p).offline());
+            exclude(p, all.get(p).offline());
         }
         int slots = firstSlot[all.size()];
         origins = new int[firstOrigin[all.size()]];
@@ -201,10 +201,12 @@ exclude(p, all.get(p).offline());
         return Math.max(0, brokers.roomBytes(broker) - received[broker]);
     }
 
-/** Keeps the partition off the brokers with these ids, such as those that have it in a failed directory. */
-void exclude(int partition, Replicas ids) {
-if (!ids.isEmpty()) { excluded.merge(partition, ids, Replicas::union); }
-}
+    /** Keeps the partition off the brokers with these ids, such as those that have it in a failed directory. */
+    void exclude(int partition, Replicas ids) {
+        if (!ids.isEmpty()) {
+            excluded.merge(partition, ids, Replicas::union);
+        }
+    }
 
     boolean isExcluded(int partition, int broker) {
         return !excluded.isEmpty()

@@ -242,21 +242,31 @@ class PlannerTest {
                 .containsOnly(0L);
     }
 
-@Test
-void evennessNeverBringsBackALaggingReplicaThatALowerFactorDrops() {
-TestLayouts layouts = new TestLayouts("---");
-IntStream.range(0, 6).forEach(p -> layouts.add("t", 100, Replicas.of(0, 1, 2), Replicas.of(0, 1), 1, Optional.empty()));
+    @Test
+    void evennessNeverBringsBackALaggingReplicaThatALowerFactorDrops() {
+        TestLayouts layouts = new TestLayouts("---");
+        IntStream.range(0, 6)
+                .forEach(p -> layouts.add("t", 100, Replicas.of(0, 1, 2), Replicas.of(0, 1), 1, Optional.empty()));
 
-for (Goal.Measure measure : Goal.Measure.values()) {
-assertThat(targets(layouts, new Goal(topic -> true, OptionalInt.of(2), measure, true))).containsOnly(Replicas.of(0, 1));
-}
-}
+        for (Goal.Measure measure : Goal.Measure.values()) {
+            assertThat(targets(layouts, new Goal(topic -> true, OptionalInt.of(2), measure, true)))
+                    .containsOnly(Replicas.of(0, 1));
+        }
+    }
 
-@Test
-void aSuccessorOfTwoReplicasOfOnePartitionIsReported() {
-Layout layout = new TestLayouts("----").state(0, State.DRAINED).state(1, State.DRAINED).add("t", 0, 0, 1).build();
-Goal goal = new Goal(topic -> true, OptionalInt.empty(), Goal.Measure.COUNT, true, true, Map.of(0, 3, 1, 3));
+    @Test
+    void aSuccessorOfTwoReplicasOfOnePartitionIsReported() {
+        Layout layout = new TestLayouts("----")
+                .state(0, State.DRAINED)
+                .state(1, State.DRAINED)
+                .add("t", 0, 0, 1)
+                .build();
+        Goal goal = new Goal(topic -> true, OptionalInt.empty(), Goal.Measure.COUNT, true, true, Map.of(0, 3, 1, 3));
 
-assertThat(Planner.plan(layout, goal).problems()).singleElement().extracting(Problem::message).asString().contains("only one replica to broker 3");
-}
+        assertThat(Planner.plan(layout, goal).problems())
+                .singleElement()
+                .extracting(Problem::message)
+                .asString()
+                .contains("only one replica to broker 3");
+    }
 }

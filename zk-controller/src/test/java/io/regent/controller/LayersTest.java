@@ -42,6 +42,7 @@ class LayersTest {
                         "io.regent.controller.zk.server",
                         "io.regent.controller.zk.cache",
                         "io.regent.controller.zk.registry",
+                        "io.regent.controller.zk.healing",
                         "io.regent.controller.zk.store")
                 .check(classes);
     }

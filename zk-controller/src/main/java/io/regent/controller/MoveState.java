@@ -67,6 +67,14 @@ public sealed interface MoveState {
         return unsafe.<MoveState>map(Skipped::new).orElseGet(() -> beforeStart(move, assignment, image));
     }
 
+    /** Whether the move could give a reassignment a new target, except that the reassignment is copying and not stuck. */
+    static boolean meetsRunningCopy(Move move, ClusterImage image) {
+        Assignment assignment = image.assignment(move.partition());
+        return !assignment.adding().isEmpty()
+                && assignment.origin().hasSameIds(move.from())
+                && of(move, image).equals(takenByOther(assignment));
+    }
+
     static Skipped takenByOther(Assignment assignment) {
         return new Skipped("another client is reassigning it to " + assignment.target());
     }
@@ -145,18 +153,22 @@ public sealed interface MoveState {
                 : Optional.empty();
     }
 
-    /** A reassignment ends only when all of its target is in sync. */
+    /**
+     * A reassignment ends only when all of its target is in sync. A failed directory counts only for a present replica. A move back into
+     * one begins and gets stuck, as in Kafka, because only then do commands and healing see the offline replica and replace it.
+     */
     private static Optional<String> obstacle(Move move, ClusterImage image) {
         for (int i = 0; i < move.to().size(); i++) {
             int id = move.to().get(i);
             if (!image.isLive(id)) {
                 return Optional.of("broker " + id + " is not live");
             }
-            if (!image.isReplicaEligible(id, move.partition())) {
-                return Optional.of(
-                        image.isReplicaOnline(id, move.partition())
-                                ? "broker " + id + " is shutting down"
-                                : "the log directory on broker " + id + " has failed");
+            boolean isOnline = image.isReplicaOnline(id, move.partition());
+            if (isOnline && !image.isReplicaEligible(id, move.partition())) {
+                return Optional.of("broker " + id + " is shutting down");
+            }
+            if (!isOnline && image.assignment(move.partition()).replicas().contains(id)) {
+                return Optional.of("the log directory on broker " + id + " has failed");
             }
         }
         return image.state(move.partition()).hasLeader()

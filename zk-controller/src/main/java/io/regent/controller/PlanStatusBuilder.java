@@ -82,7 +82,7 @@ final class PlanStatusBuilder {
         }
     }
 
-    /** The step has prepared or reverted a move. */
+    /** The step has prepared or reverted a move, or a move waits for a copy that is running. */
     void advanced() {
         hasAdvanced = true;
     }

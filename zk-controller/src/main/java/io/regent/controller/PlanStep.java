@@ -12,6 +12,7 @@ import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanHead.Command;
 import io.regent.metadata.PlanProgress;
 import io.regent.metadata.PlanStatus.Phase;
+import io.regent.metadata.Replicas;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -144,6 +145,8 @@ final class PlanStep {
                 && assignment.isReassigning()
                 && (awaitsNewTarget || state instanceof MoveState.Running)) {
             cancel(index);
+        } else if (mustKeepThrottle(index)) {
+            awaitReassignment(index, assignment);
         } else if (!(state instanceof MoveState.Ready)) {
             handle(index, state);
         } else if (head.command() == Command.RUN) {
@@ -156,6 +159,31 @@ final class PlanStep {
         }
     }
 
+    /**
+     * The offline target of the replaced plan's reassignment may return before the move has given it a new one. Skipping the move at once
+     * would let that copy run without a throttle.
+     */
+    private boolean mustKeepThrottle(int index) {
+        PlanProgress stored = now.operations().progress();
+        boolean replacesOpenPlan = !stored.planId().equals(head.id())
+                && !stored.equals(PlanProgress.NONE)
+                && !stored.status().phase().hasEnded();
+        return (replacesOpenPlan || last.prepared().contains(index))
+                && !isCancellationForced()
+                && MoveState.meetsRunningCopy(moves.get(index), now);
+    }
+
+    private void awaitReassignment(int index, Assignment assignment) {
+        postpone(index, "it waits for the end of the reassignment to " + assignment.target());
+        if (now.state(moves.get(index).partition()).hasLeader()) {
+            report.advanced();
+        }
+    }
+
+    private boolean isCancellationForced() {
+        return head.command() == Command.CANCEL && head.accepted().contains(PlanHead.Risk.REFUSED_WRITES);
+    }
+
     /** A stuck reassignment may still be copying, so a move that is to give it a new target keeps its throttle while it waits. */
     private void postpone(int index, String reason) {
         if (isReassigning(index) && prepared.size() < MoveSlots.MAX_ACTIVE) {
@@ -166,7 +194,7 @@ final class PlanStep {
 
     /** Brokers may be copying, so the move keeps its throttle until the znode is repaired, or a cancellation is forced. */
     private void hold(int index, String reason) {
-        if (head.command() == Command.CANCEL && head.accepted().contains(PlanHead.Risk.REFUSED_WRITES)) {
+        if (isCancellationForced()) {
             report.note(moves.get(index).partition() + " is left as it is, because " + reason + ".");
         } else if (last.started().contains(index)) {
             keepRunning(index, Optional.of(reason));
@@ -329,11 +357,22 @@ final class PlanStep {
                     .flatMap(Set::stream)
                     .sorted()
                     .map(moves::get)
+                    .map(this::withRunningCopies)
                     .toList();
-            builder.setThrottles(Throttles.of(
-                    active, report.copyingBrokers(), head.bytesPerSecond().getAsLong()));
+            Set<Integer> brokers = new TreeSet<>(report.copyingBrokers());
+            active.stream()
+                    .filter(move -> !move.added().isEmpty())
+                    .forEach(move -> brokers.addAll(move.from().union(move.to()).toList()));
+            builder.setThrottles(
+                    Throttles.of(active, brokers, head.bytesPerSecond().getAsLong()));
         } else if (now.operations().ownsThrottles()) {
             builder.setThrottles(Throttles.NONE);
         }
+    }
+
+    /** Until a reassignment has got its new target, the replicas of the old one copy. */
+    private Move withRunningCopies(Move move) {
+        Replicas copying = now.assignment(move.partition()).adding().filter(now::isLive);
+        return new Move(move.partition(), move.topicId(), move.from(), move.to().union(copying), move.bytes());
     }
 }

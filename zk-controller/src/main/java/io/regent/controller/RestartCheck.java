@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -81,21 +82,28 @@ public record RestartCheck(List<Risk> atRisk, List<Risk> neverSafe) {
     private static Optional<Risk> risk(PartitionId partition, Set<Integer> stopping, ClusterImage image) {
         Assignment assignment = image.assignment(partition);
         Replicas isr = image.state(partition).isr();
-        Optional<Risk> present = risk(partition, assignment.replicas(), isr, stopping, image);
+        IntPredicate isOnline = id -> image.isReplicaOnline(id, partition);
+        Optional<Risk> present = risk(partition, assignment.replicas(), isr, isOnline, stopping, image);
         if (!assignment.isReassigning()) {
             return present;
         }
-        Optional<Risk> ended = risk(partition, assignment.target(), assignment.target(), stopping, image);
+        // When the reassignment ends, all of its target is in sync, also the replicas that are offline now.
+        Optional<Risk> ended = risk(partition, assignment.target(), assignment.target(), id -> true, stopping, image);
         Optional<Risk> cancelled =
-                risk(partition, assignment.origin(), isr.without(assignment.adding()), stopping, image);
+                risk(partition, assignment.origin(), isr.without(assignment.adding()), isOnline, stopping, image);
         return Stream.of(present, ended, cancelled)
                 .flatMap(Optional::stream)
                 .min(Comparator.comparing(Risk::isUnavoidable));
     }
 
     private static Optional<Risk> risk(
-            PartitionId partition, Replicas replicas, Replicas isr, Set<Integer> stopping, ClusterImage image) {
-        Replicas running = isr.filter(id -> image.isReplicaOnline(id, partition));
+            PartitionId partition,
+            Replicas replicas,
+            Replicas isr,
+            IntPredicate isOnline,
+            Set<Integer> stopping,
+            ClusterImage image) {
+        Replicas running = isr.filter(isOnline);
         if (running.stream().noneMatch(stopping::contains)) {
             return Optional.empty();
         }

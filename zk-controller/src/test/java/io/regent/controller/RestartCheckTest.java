@@ -96,6 +96,16 @@ class RestartCheckTest {
         assertThat(describe(RestartCheck.of(Set.copyOf(ids(stopping)), image))).isEqualTo(result);
     }
 
+    @Test
+    void countsTheTargetsThatAreDeadNow() {
+        ClusterImage image = image(ids("1 2"), ids("1 2"), Map.of(), ids("3"), Set.of())
+                .edit()
+                .setAssignment(PARTITION, Assignment.of(Replicas.of(1, 2)).reassignTo(Replicas.of(3, 4)))
+                .image();
+
+        assertThat(describe(RestartCheck.of(Set.of(3, 4), image))).isEqualTo("at risk, offline");
+    }
+
     private static String describe(RestartCheck check) {
         return Stream.concat(
                         check.atRisk().stream().map(risk -> "at risk, " + loss(risk)),

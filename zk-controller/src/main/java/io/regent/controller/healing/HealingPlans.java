@@ -16,6 +16,7 @@ import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Plan;
 import io.regent.metadata.PlanHead;
+import io.regent.metadata.Replicas;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,8 +44,9 @@ public final class HealingPlans {
 
     private static boolean isOutstanding(Move move, ClusterImage image, Set<PlanHead.Risk> accepted) {
         Assignment assignment = image.assignment(move.partition());
-        return !(MoveState.of(move, image, accepted) instanceof MoveState.Skipped)
-                && (assignment.isReassigning() || !assignment.replicas().equals(move.to()));
+        return MoveState.of(move, image, accepted) instanceof MoveState.Skipped
+                ? MoveState.meetsRunningCopy(move, image)
+                : assignment.isReassigning() || !assignment.replicas().equals(move.to());
     }
 
     /**
@@ -55,11 +57,18 @@ public final class HealingPlans {
      */
     public static Proposal propose(
             ClusterImage image, Map<Integer, BrokerDisks> disks, Set<Integer> brokers, List<Move> inherited) {
-        Layout all = Layout.of(image, disks).intending(inherited);
+        Layout all = withFormerReplicas(Layout.of(image, disks), image).intending(inherited);
         Layout layout = all.with(Sets.difference(inState(all, Layout.State.DEAD), brokers), Layout.State.ABSENT)
                 .with(inState(all, Layout.State.DRAINED), Layout.State.FROZEN)
                 .keepingOffline(Sets.difference(image.brokers().keySet(), brokers));
         return Planner.plan(layout, Goal.HEAL);
+    }
+
+    /** A broker refuses a partition that it has had in a failed directory, even after that replica was replaced. */
+    private static Layout withFormerReplicas(Layout layout, ClusterImage image) {
+        Replicas damaged = Replicas.of(List.copyOf(image.brokers().keySet()))
+                .filter(id -> !image.offlineReplicas(id).isEmpty());
+        return layout.withEach(each -> each.withOffline(damaged.filter(id -> !image.isReplicaOnline(id, each.id()))));
     }
 
     private static Set<Integer> inState(Layout layout, Layout.State state) {
@@ -97,7 +106,9 @@ public final class HealingPlans {
                 PlanHead.Command.RUN,
                 OptionalLong.of(settings.bytesPerSecond()),
                 PlanHead.DEFAULT_MOVES_PER_BROKER,
-                replaced.map(PlanHead::accepted).orElse(Set.of()),
+                // Without this override, inherited moves would be skipped. The others only make moves wait.
+                Sets.intersection(
+                        replaced.map(PlanHead::accepted).orElse(Set.of()), Set.of(PlanHead.Risk.REFUSED_WRITES)),
                 replaced.flatMap(
                         open -> open.origin() == PlanHead.Origin.OPERATOR ? Optional.of(open.id()) : open.continues()));
         return new Plan(head, List.copyOf(moves.values()));

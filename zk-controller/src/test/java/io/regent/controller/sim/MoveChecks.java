@@ -7,6 +7,7 @@ import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
+import io.regent.metadata.PlanStatus;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.KnownBrokersZnode;
@@ -59,6 +60,9 @@ final class MoveChecks {
         }
     }
 
+    /** A move with the head of its plan. */
+    private record Approved(PlanHead head, Move move) {}
+
     MoveChecks(SimWorld world) {
         this.world = world;
         this.znodes = world.safetyChecks();
@@ -83,6 +87,11 @@ final class MoveChecks {
 
     /** The event loop of an active controller has run once. */
     void turned(ClusterImage image) {
+        world.maintenanceChecks().turned(image, minIsr);
+        noteStalled(image);
+    }
+
+    private void noteStalled(ClusterImage image) {
         running.forEach((partition, each) ->
                 each.hasStalled |= !image.state(partition).hasLeader()
                         || each.move.to().stream().anyMatch(id -> !image.isReplicaEligible(id, partition)));
@@ -134,6 +143,7 @@ final class MoveChecks {
     }
 
     private void forget(String topic) {
+        world.maintenanceChecks().forget(topic);
         world.counters()
                 .countIf(
                         running.keySet().removeIf(partition -> partition.topic().equals(topic)),
@@ -172,6 +182,7 @@ final class MoveChecks {
     }
 
     private void assignmentChanged(PartitionId partition, Assignment before, Assignment after) {
+        world.maintenanceChecks().assignmentChanged(partition, after);
         Replicas target = after.target();
         if (target.equals(before.target())) {
             advanced(partition, before, after);
@@ -181,9 +192,17 @@ final class MoveChecks {
         Optional<Replicas> former = Optional.ofNullable(formerOrders.remove(partition));
         boolean isBack =
                 before.isReassigning() && after.adding().isEmpty() && target.hasSameIds(former.orElse(before.origin()));
-        Optional<Move> approved = world.storedPlan().open().stream()
-                .flatMap(plan -> plan.moves().stream())
-                .filter(move -> move.partition().equals(partition))
+        List<Approved> approved = world.storedPlan().executable().stream()
+                .flatMap(plan -> plan.moves().stream()
+                        .filter(move -> move.partition().equals(partition))
+                        .map(move -> new Approved(plan.head(), move)))
+                .toList();
+        Optional<Approved> toTarget = approved.stream()
+                .filter(each -> each.move().to().equals(target))
+                .findFirst();
+        Optional<Move> cancelled = approved.stream()
+                .filter(each -> each.head().command() == PlanHead.Command.CANCEL)
+                .map(Approved::move)
                 .findFirst();
         if (target.equals(ordered.get(partition)) || world.openRequests().reassigns(partition, Optional.of(target))) {
             world.counters().countIf(replaced.isPresent(), PlanEvent.MOVE_CHANGED_BY_CLIENT);
@@ -192,12 +211,18 @@ final class MoveChecks {
             checkOrder(partition, former, before, target);
         } else if (isCorrection(partition, before, after)) {
             world.counters().count(PlanEvent.PLACEMENT_CORRECTED);
-        } else if (approved.filter(move -> move.to().equals(target)).isPresent()) {
-            begun(approved.get(), before, after);
-        } else if (isBack
-                && approved.filter(move -> move.to().equals(before.target())).isPresent()) {
-            cancelled(approved.get(), before, target);
+        } else if (isBack && cancelled.isPresent() && (toTarget.isEmpty() || former.equals(Optional.of(target)))) {
+            cancelled(cancelled.get(), before, target);
             checkOrder(partition, former, before, target);
+        } else if (toTarget.isPresent()) {
+            begun(toTarget.get().head(), toTarget.get().move(), before, after);
+        } else if (cancelled.isPresent() && SafetyChecks.keepsCopies(before, after)) {
+            check(
+                    isr(partition).containsAll(target),
+                    "the cancel of {} keeps {}, which are not all in sync",
+                    cancelled.get(),
+                    target);
+            cancelled(cancelled.get(), before, target);
         } else {
             check(
                     false,
@@ -231,12 +256,17 @@ final class MoveChecks {
         });
     }
 
-    private void begun(Move move, Assignment before, Assignment after) {
+    private void begun(PlanHead head, Move move, Assignment before, Assignment after) {
         PartitionId partition = move.partition();
-        PlanHead head = world.storedPlan().open().orElseThrow().head();
-        Replicas old = before.target();
+        boolean hasNewTarget = before.isReassigning() && before.origin().hasSameIds(move.from());
+        Replicas old = hasNewTarget ? before.origin() : before.target();
         boolean reorders = old.hasSameIds(move.to());
-        check(before.adding().isEmpty() && (reorders || old.hasSameIds(move.from())), "{} begins at {}", move, before);
+        check(
+                hasNewTarget || (before.adding().isEmpty() && (reorders || old.hasSameIds(move.from()))),
+                "{} begins at {}",
+                move,
+                before);
+        world.counters().countIf(hasNewTarget, PlanEvent.MOVE_GETS_NEW_TARGET);
         check(
                 move.topicId().equals(topics.get(partition.topic()).id()),
                 "{} is made in a later topic of that name",
@@ -252,7 +282,7 @@ final class MoveChecks {
                 move);
         Replicas isr = isrs.getOrDefault(partition, Replicas.NONE);
         check(
-                !hasMinIsr(isr, old) || hasMinIsr(isr, old.union(move.to())),
+                !hasMinIsr(isr, old.union(before.adding())) || hasMinIsr(isr, old.union(move.to())),
                 "the start of {} takes the ISR {} below min.insync.replicas",
                 move,
                 isr);
@@ -265,8 +295,8 @@ final class MoveChecks {
         begun.targetHadMinIsr = hasMinIsr(isr, move.to());
         running.put(partition, begun);
         world.activeController()
-                .ifPresent(active -> turned(active.loop().status().image()));
-        after.adding().stream().forEach(broker -> checkCopies(head, broker));
+                .ifPresent(active -> noteStalled(active.loop().status().image()));
+        after.adding().without(before.adding()).stream().forEach(broker -> checkCopies(head, broker));
         if (head.bytesPerSecond().isPresent() && !after.adding().isEmpty()) {
             world.throttleChecks().moveBegins(move);
         }
@@ -303,12 +333,6 @@ final class MoveChecks {
     }
 
     private void cancelled(Move move, Assignment before, Replicas target) {
-        PlanHead head = world.storedPlan().open().orElseThrow().head();
-        check(
-                head.command() == PlanHead.Command.CANCEL,
-                "{} is cancelled, and the command is {}",
-                move,
-                head.command());
         Replicas isr = isrs.getOrDefault(move.partition(), Replicas.NONE);
         check(
                 !hasMinIsr(isr, before.replicas()) || hasMinIsr(isr.union(isr(move.partition())), target),
@@ -318,11 +342,15 @@ final class MoveChecks {
         world.counters().count(PlanEvent.MOVE_CANCELLED);
     }
 
-    /** Nothing may be copied without its throttle. */
-    void planEnded() {
+    /** Nothing may be copied without its throttle. A cancellation may leave a move that is stuck, if the status names it. */
+    void planEnded(PlanStatus status) {
         running.keySet()
                 .forEach(partition -> check(
-                        znodes.assignment(partition).adding().isEmpty() || znodes.isGoing(partition.topic()),
+                        znodes.assignment(partition).adding().isEmpty()
+                                || znodes.isGoing(partition.topic())
+                                || (running.get(partition).hasStalled
+                                        && status.notes().stream()
+                                                .anyMatch(note -> note.startsWith(partition + " cannot return"))),
                         "the plan ends while {} is being copied",
                         partition));
         running.clear();

@@ -103,7 +103,8 @@ final class PlanConvergence {
         expect(
                 phase == PlanStatus.Phase.PAUSED
                         || !status.running().isEmpty()
-                        || (phase == PlanStatus.Phase.RUNNING
+                        || ((phase == PlanStatus.Phase.RUNNING
+                                        || !stored.progress().prepared().isEmpty())
                                 && !status.waiting().isEmpty()),
                 "the plan neither ends nor says why: {}",
                 status);
@@ -120,6 +121,12 @@ final class PlanConvergence {
     private boolean isTrue(String reason, Move move) {
         if (reason.contains("its turn")) {
             return stored.status().orElseThrow().runningCount() > 0;
+        }
+        if (reason.contains("until they leave maintenance")) {
+            return move.to().stream().anyMatch(stored.marks()::isInMaintenance);
+        }
+        if (reason.contains("the end of the reassignment")) {
+            return world.safetyChecks().assignment(move.partition()).isReassigning();
         }
         Matcher named = BROKER.matcher(reason);
         if (!named.find()) {

@@ -137,8 +137,8 @@ final class RandomEvents {
         manualWrites.repairAll();
     }
 
-    void unblockPlan() {
-        operators.unblock();
+    RandomOperators operators() {
+        return operators;
     }
 
     private void rareEvent() {

@@ -1,6 +1,9 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.RestartCheck;
 import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.event.ControllerRequests.TopicRef;
+import io.regent.controller.event.Event;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import io.regent.controller.plan.Planner;
@@ -33,7 +36,7 @@ import org.apache.zookeeper.ZooDefs.Ids;
 /** Operators who store and steer plans and mark brokers, by the code that the commands use, and others who work beside them with Kafka's tools. */
 final class RandomOperators {
     /** Differs from every rate that others set. */
-    private static final long PLAN_BYTES_PER_SECOND = 10_000_000;
+    static final long PLAN_BYTES_PER_SECOND = 10_000_000;
 
     private final SimWorld world;
     private final SimClock clock;
@@ -54,12 +57,16 @@ final class RandomOperators {
     }
 
     void happen() {
+        // Moves are short, so few of the other events meet one.
+        if (clock.oneIn(3)) {
+            interfere();
+        }
         switch (clock.chance(16)) {
             case 0 -> run(read -> znodes.setMarks(read, toggleMaintenance(read.marks())));
             case 1 -> run(read -> znodes.setMarks(read, toggleDrained(read.marks())));
             case 2, 3 -> throttle();
             case 4 -> clearThrottles();
-            case 5, 6 -> interfere();
+            case 5, 6 -> enterMaintenanceDuringMove();
             default ->
                 run(read -> read.openPlan().map(head -> steer(read, head)).orElseGet(() -> storePlan(read)));
         }
@@ -73,6 +80,34 @@ final class RandomOperators {
                 .orElseGet(() -> read.marks().equals(BrokerMarks.NONE)
                         ? CompletableFuture.completedFuture(true)
                         : znodes.setMarks(read, BrokerMarks.NONE)));
+    }
+
+    /** Stores a plan, unless one is open. */
+    void applyPlan() {
+        run(read -> read.openPlan().isPresent() ? CompletableFuture.completedFuture(true) : storePlan(read));
+    }
+
+    /** Marks some brokers of a partition that is being moved, in place of those in maintenance, if the check of the command admits them. */
+    private void enterMaintenanceDuringMove() {
+        List<PartitionId> moving = world.moveChecks().moving();
+        Optional<SimNode> active = world.activeController();
+        if (moving.isEmpty() || active.isEmpty()) {
+            return;
+        }
+        Set<Integer> brokers = new TreeSet<>(world.safetyChecks()
+                .assignment(moving.get(clock.chance(moving.size())))
+                .replicas()
+                .toList());
+        brokers.removeIf(id -> clock.oneIn(2));
+        if (RestartCheck.of(brokers, active.get().loop().status().image())
+                .atRisk()
+                .isEmpty()) {
+            run(read -> znodes.setMarks(
+                    read,
+                    read.marks()
+                            .withoutMaintenance(read.marks().maintenance().keySet())
+                            .withMaintenance(brokers, clock.nowMs())));
+        }
     }
 
     /** One command at a time. It may fail when ZooKeeper does, with or without effect. */
@@ -160,21 +195,27 @@ final class RandomOperators {
         return moves;
     }
 
-    /** Somebody reassigns or cancels a partition that the plan is moving. */
+    /** Somebody reassigns or cancels a partition that the plan is moving, or deletes its topic. */
     private void interfere() {
         List<PartitionId> moving = world.moveChecks().moving();
         if (moving.isEmpty()) {
             return;
         }
         PartitionId partition = moving.get(clock.chance(moving.size()));
+        if (clock.oneIn(3)) {
+            world.safetyChecks().deletionRequested(partition.topic());
+            request(new ControllerRequests.DeleteTopics(List.of(TopicRef.of(partition.topic()))));
+            return;
+        }
         Optional<Replicas> target = clock.oneIn(2) ? Optional.empty() : Optional.of(targets.brokers());
         target.ifPresentOrElse(
                 replicas -> world.safetyChecks().reassignmentRequested(partition, replicas),
                 () -> world.safetyChecks().cancellationRequested(partition));
-        world.activeController()
-                .ifPresent(active -> world.requestFromClient(
-                        active.id(),
-                        new ControllerRequests.AlterReassignments(new TreeMap<>(Map.of(partition, target)))));
+        request(new ControllerRequests.AlterReassignments(new TreeMap<>(Map.of(partition, target))));
+    }
+
+    private void request(Event.Request request) {
+        world.activeController().ifPresent(active -> world.requestFromClient(active.id(), request));
     }
 
     /** Kafka's tools replace the whole value of a key. */

@@ -435,7 +435,8 @@ final class SafetyChecks {
     private void assignmentChanged(PartitionId partition, Assignment before, Assignment after) {
         boolean same = after.target().equals(before.target());
         boolean requested = requestedTargets.getOrDefault(partition, Set.of()).contains(after.target());
-        boolean back = cancelled.contains(partition) && after.target().hasSameIds(before.origin());
+        boolean back = cancelled.contains(partition)
+                && (after.target().hasSameIds(before.origin()) || keepsCopies(before, after));
         // MoveChecks decides about a partition that has no state yet, since it may have been created on a drained
         // broker.
         boolean isNew = !states.containsKey(partition);
@@ -445,6 +446,14 @@ final class SafetyChecks {
                 partition,
                 before,
                 after);
+    }
+
+    /** Whether a reassignment ends with as many replicas as it began with, some of which it has added. */
+    static boolean keepsCopies(Assignment before, Assignment after) {
+        return after.adding().isEmpty()
+                && before.replicas().containsAll(after.target())
+                && after.target().size() == before.origin().size()
+                && after.target().stream().anyMatch(before.adding()::contains);
     }
 
     private void stateChanged(PartitionId partition, SimTree.Change change, boolean byHand, boolean byLeader)

@@ -97,6 +97,7 @@ final class SimController {
         }
         loop.onStandingChanged(node::standingChanged);
         loop.start();
+        new SimHealer(world, node, loop).start();
         if (world.reportsSilence()) {
             new SimSilence(world, node, peers).start();
         }

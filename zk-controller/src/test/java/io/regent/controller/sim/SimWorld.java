@@ -65,6 +65,9 @@ final class SimWorld implements AutoCloseable {
     private final BrokerRules kafkaRules;
     private final boolean hasKafkaController;
 
+    private final MaintenanceChecks maintenanceChecks = new MaintenanceChecks(this);
+
+    private boolean isHealingEnabled;
     private long topicIds;
     private String violation = "";
 
@@ -149,6 +152,25 @@ final class SimWorld implements AutoCloseable {
         nodes.put(id, node);
         network.add(node);
         node.start();
+    }
+
+    /** Starts one more broker, of the same kind as the first. */
+    void addBroker() {
+        add(nodes.lastKey() + 1, nodes.get(nodes.firstKey()).role());
+    }
+
+    /** Sets whether the active controller replaces the replicas of dead brokers and failed directories. */
+    void setHealingEnabled(boolean enabled) {
+        trace.add("regent.healing.enable=" + enabled);
+        isHealingEnabled = enabled;
+    }
+
+    boolean isHealingEnabled() {
+        return isHealingEnabled;
+    }
+
+    MaintenanceChecks maintenanceChecks() {
+        return maintenanceChecks;
     }
 
     private void makeRoots() {

@@ -47,15 +47,22 @@ final class Simulation {
             try {
 
                 world.pass(3_000);
+                if (!world.hasFixedTopics() && world.clock().oneIn(2)) {
+                    world.setHealingEnabled(true);
+                }
                 RandomEvents mischief = new RandomEvents(world);
                 for (int i = 0; i < EVENTS; i++) {
                     mischief.happen();
                 }
                 mischief.repair();
                 world.heal();
-                world.finishPlan(mischief::unblockPlan);
+                world.setHealingEnabled(false);
+                world.finishPlan(mischief.operators()::unblock);
                 new LastingMistake(world, mischief.mistake()).run();
                 world.heal();
+                if (!world.hasKafkaController()) {
+                    new LastingLosses(world, mischief.operators()).run();
+                }
             } catch (SimWorld.Violation e) {
                 violation = e.getMessage();
             }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The plan, its progress and the marks, as ZooKeeper holds them. */
 final class StoredPlan {
@@ -22,6 +23,10 @@ final class StoredPlan {
     private final Map<Integer, Long> lastDrainedMs = new HashMap<>();
     private BrokerMarks marks = BrokerMarks.NONE;
     private Optional<Plan> plan = Optional.empty();
+
+    /** The open plans that were replaced since the controller last stored progress of the present one. It may still execute them. */
+    private final List<Plan> replaced = new ArrayList<>();
+
     private PlanProgress progress = PlanProgress.NONE;
 
     /** The last transaction that wrote the head. */
@@ -45,12 +50,21 @@ final class StoredPlan {
                         && world.clock().nowMs() - lastDrainedMs.get(id) < RecordChecks.UNSEEN_MS);
     }
 
+    PlanProgress progress() {
+        return progress;
+    }
+
     Optional<Plan> last() {
         return plan;
     }
 
     Optional<Plan> open() {
         return plan.filter(each -> !progress.hasEnded(each.head()));
+    }
+
+    /** The plans that a controller may be executing, the newest first. */
+    List<Plan> executable() {
+        return Stream.concat(open().stream(), replaced.reversed().stream()).toList();
     }
 
     /** Empty until a controller has begun the last plan. */
@@ -93,6 +107,9 @@ final class StoredPlan {
         countIf(!marks.drained().containsAll(next.drained()), PlanEvent.DRAINED);
         countIf(!next.drained().containsAll(marks.drained()), PlanEvent.RELEASED);
         marks.drained().forEach(id -> lastDrainedMs.put(id, world.clock().nowMs()));
+        if (!marks.maintenance().equals(next.maintenance())) {
+            world.maintenanceChecks().marksChanged();
+        }
         marks = next;
         world.openRequests().marksChanged(next);
     }
@@ -126,12 +143,26 @@ final class StoredPlan {
                     .orElseThrow(() -> new BadZnodeException(path, "it was deleted while its plan was being stored"));
             moves.addAll(PlanZnodes.decodeChunk(path, chunk.data()));
         }
+        countIf(head.origin() == PlanHead.Origin.HEALING, PlanEvent.PLAN_OF_HEALING);
+        open().ifPresent(this::replace);
         plan = Optional.of(new Plan(head, moves));
         isResumeUnseen = false;
         moves.forEach(move -> world.safetyChecks().reassignmentRequested(move.partition(), move.to()));
         world.counters()
                 .count(head.bytesPerSecond().isPresent() ? PlanEvent.PLAN_WITH_RATE : PlanEvent.PLAN_WITHOUT_RATE);
         countIf(!head.emptied().isEmpty(), PlanEvent.PLAN_THAT_DRAINS);
+    }
+
+    private void replace(Plan old) {
+        if (old.head().command() == PlanHead.Command.PAUSE) {
+            world.violate("healing replaces the paused plan " + old.head().id());
+        }
+        replaced.add(old);
+        world.counters()
+                .count(
+                        old.head().origin() == PlanHead.Origin.HEALING
+                                ? PlanEvent.HEALING_REPLACES_ITS_PLAN
+                                : PlanEvent.HEALING_REPLACES_OPERATORS_PLAN);
     }
 
     private void progressChanged(PlanProgress next) {
@@ -141,6 +172,9 @@ final class StoredPlan {
             isResumeUnseen = false;
         }
         progress = next;
+        if (status().isPresent()) {
+            replaced.clear();
+        }
         if (!wasOpen && open().isPresent()) {
             world.violate("plan " + plan.orElseThrow().head().id() + " had ended, and is open again");
         } else if (wasOpen && open().isEmpty()) {
@@ -157,7 +191,7 @@ final class StoredPlan {
         }
         world.counters().count(isFinished ? PlanEvent.PLAN_FINISHED : PlanEvent.PLAN_CANCELLED);
         countIf(status.skipped() > 0, PlanEvent.MOVE_SKIPPED);
-        world.moveChecks().planEnded();
+        world.moveChecks().planEnded(status);
         world.throttleChecks().planEnded();
     }
 

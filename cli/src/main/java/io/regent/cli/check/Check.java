@@ -1,6 +1,7 @@
 package io.regent.cli.check;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.RegentConfigs;
 import io.regent.broker.StartupException;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.BrokerIdentity;
@@ -209,7 +210,7 @@ final class Check {
                 cluster.image(), StartupCalls.await(new OperationZnodes(session).throttlesOfOpenPlan()))));
         if (config.hasControllerRole()) {
             loaded.ifPresent(cluster -> checkRights(cluster.image(), surveys.values()));
-            loaded.ifPresent(cluster -> previewTakeover(cluster, surveys.values()));
+            loaded.ifPresent(cluster -> previewTakeover(cluster, surveys.values(), new OperationZnodes(session)));
         }
         return new Observation(
                 config,
@@ -331,11 +332,15 @@ final class Check {
         findings.add(Findings.notChecked(prevented, "the cluster cannot be read"));
     }
 
-    private void previewTakeover(StoreEvent.Loaded loaded, Collection<BrokerSurvey> surveys) {
+    private void previewTakeover(StoreEvent.Loaded loaded, Collection<BrokerSurvey> surveys, OperationZnodes znodes) {
+        OperationsPreview operations = new OperationsPreview(
+                StartupCalls.await(znodes.read().thenCompose(znodes::unsettledMoves)),
+                config.getBoolean(RegentConfigs.HEALING_ENABLE_CONFIG));
         OptionalInt controllerOnly = config.hasBrokerRole() ? OptionalInt.empty() : OptionalInt.of(nodeId);
         findings.addAll(TakeoverPreview.of(
                 new Controller(LocalControllerNode.controllerSettings(config), loaded.term(), controllerOnly),
                 loaded,
-                BrokerSurvey.lowestProtocol(surveys)));
+                BrokerSurvey.lowestProtocol(surveys),
+                operations));
     }
 }

@@ -28,7 +28,11 @@ final class TakeoverPreview {
     private TakeoverPreview() {}
 
     /** @param protocol the lowest of the live brokers; empty unless each has reported its own */
-    static List<Finding> of(Controller controller, StoreEvent.Loaded loaded, Optional<ProtocolLevel> protocol) {
+    static List<Finding> of(
+            Controller controller,
+            StoreEvent.Loaded loaded,
+            Optional<ProtocolLevel> protocol,
+            OperationsPreview operations) {
         Decision decision = controller.step(ClusterImage.EMPTY, loaded.firstEvent(loaded.image(), protocol));
         SortedSet<String> own = new TreeSet<>();
         SortedSet<String> kafkas = new TreeSet<>();
@@ -40,7 +44,11 @@ final class TakeoverPreview {
         List<Finding> findings = new ArrayList<>();
         Optional<Finding> elections = elections(decision);
         elections.ifPresent(findings::add);
-        if (kafkas.isEmpty() && elections.isEmpty()) {
+        List<Finding> later = operations.findings(controller, decision.image());
+        findings.addAll(later);
+        if (kafkas.isEmpty()
+                && elections.isEmpty()
+                && later.stream().allMatch(finding -> finding.level() == Level.INFO)) {
             findings.add(Findings.of(
                     "takeover-changes-nothing",
                     Level.INFO,

@@ -17,13 +17,21 @@ import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.Assignment;
+import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.Move;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.metadata.znode.PlanZnodes;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.TopicZnode;
@@ -36,9 +44,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.zookeeper.CreateMode;
@@ -294,6 +304,47 @@ class CheckTest {
         cluster.createTopic("compared", Assignment.of(Replicas.of(1, 2, 3)), 1);
         assertThat(cluster.check("unclean.leader.election.enable=true").about("takeover-unclean-election"))
                 .contains("ERROR", "orders-0", "compared-0");
+    }
+
+    @Test
+    void aStoredPlanThatWouldStartIsAWarningUntilItIsPausedOrCancelled() throws Exception {
+        cluster.createRoots();
+        cluster.register(BrokerZnode.PARENT, 1, Optional.empty());
+        cluster.register(BrokerZnode.PARENT, 2, Optional.empty());
+        cluster.createTopic("orders", 1);
+        PlanHead head = new PlanHead(
+                "p1", PlanHead.Origin.OPERATOR, 0, 1, new TreeSet<>(), PlanHead.Command.RUN, OptionalLong.empty(), 1);
+        Move move = new Move(new PartitionId("orders", 0), TopicId.NONE, Replicas.of(1), Replicas.of(2), 0);
+        cluster.put(PlanZnodes.chunkPaths(head).getFirst(), PlanZnodes.encodeChunk(List.of(move)));
+        cluster.put(PlanZnodes.HEAD, PlanZnodes.encode(head));
+
+        Result result = cluster.check();
+
+        assertThat(result.codes()).doesNotContain("INFO takeover-changes-nothing");
+        assertThat(result.about("takeover-plan")).contains("WARNING", "make 1 move of the stored plan p1", "orders-0");
+        for (PlanHead.Command command : List.of(PlanHead.Command.PAUSE, PlanHead.Command.CANCEL)) {
+            cluster.put(PlanZnodes.HEAD, PlanZnodes.encode(head.withCommand(command)));
+            assertThat(cluster.check().codes()).contains("INFO takeover-plan", "INFO takeover-changes-nothing");
+        }
+    }
+
+    @Test
+    void maintenanceAndHealingThatATakeoverWouldBeginAreWarnings() throws Exception {
+        cluster.createRoots();
+        cluster.register(BrokerZnode.PARENT, 1, Optional.empty());
+        cluster.register(BrokerZnode.PARENT, 2, Optional.empty());
+        cluster.createTopic("orders", Assignment.of(Replicas.of(1, 2, 3)), 1);
+        cluster.put(
+                PartitionStateZnode.path("orders", 0),
+                PartitionStateZnode.encode(PartitionState.first(1, Replicas.of(1, 2), 1)));
+        assertThat(cluster.check("regent.healing.enable=true").about("takeover-healing"))
+                .contains("WARNING", "are down: 3.");
+
+        cluster.put(BrokerMarksZnode.PATH, BrokerMarksZnode.encode(BrokerMarks.NONE.withMaintenance(Set.of(1), 0)));
+
+        assertThat(cluster.check().codes())
+                .contains("WARNING takeover-maintenance")
+                .doesNotContain("INFO takeover-changes-nothing", "WARNING takeover-healing");
     }
 
     @Test

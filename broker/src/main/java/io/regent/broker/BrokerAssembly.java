@@ -443,6 +443,7 @@ final class BrokerAssembly {
                         ? coordinating.join().transactions().requests().open()
                         : CompletableFuture.failedFuture(new IllegalStateException("the coordinator has not started")),
                 operations::read,
+                operations::lowerRates,
                 zooKeeper::unreachableSinceMs,
                 configuration.feeds().allTopicSettings(metadata, configuration.dynamic()),
                 new InterBrokerAccess(

@@ -8,6 +8,7 @@ import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
+import io.regent.metadata.ForeignRate;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.network.ListenerName;
  * @param reassignments requests the reassignments in progress
  * @param transactions requests the open transactions that this broker coordinates; fails while the broker starts
  * @param operations requests marks, the plan and healing; the future completes within a moment, and is empty if they are not known yet
+ * @param lowerRates requests the rates of other clients that limit the open plan more than its own, the lowest first
  * @param zooKeeperUnreachableSinceMs in milliseconds since 1970; empty while ZooKeeper is reachable
  * @param topicSettings returns the same instance until a setting changes
  * @param brokers for what only the brokers know; its clients block
@@ -46,6 +48,7 @@ public record BrokerInsight(
         Supplier<CompletableFuture<List<Reassignment>>> reassignments,
         Supplier<CompletableFuture<List<OpenTransaction>>> transactions,
         Supplier<CompletableFuture<Optional<OperationsState>>> operations,
+        Supplier<CompletableFuture<List<ForeignRate>>> lowerRates,
         Supplier<OptionalLong> zooKeeperUnreachableSinceMs,
         Supplier<TopicSettings> topicSettings,
         BrokerAccess brokers) {
@@ -69,6 +72,9 @@ public record BrokerInsight(
 
         /** What keeps this node from serving the brokers, or could not be checked; the most serious first. */
         List<Finding> findings();
+
+        /** The brokers that do not cap {@code min.insync.replicas} at the number of replicas: those of Kafka before 3.7. */
+        Set<Integer> withUncappedMinIsr();
     }
 
     /**

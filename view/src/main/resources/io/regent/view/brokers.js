@@ -1,6 +1,7 @@
 // A card for each broker: its state, its share of the leaders, and its disks.
 import { bar, make, name, note, show, soft, troubled } from './dom.js';
 import { unannouncedDeaths } from './headline.js';
+import { drainState } from './operations.js';
 import { bytes, count, number } from './units.js';
 
 /** A disk that is fuller than this is shown as trouble. */
@@ -18,19 +19,27 @@ function disk(dir, isOneOfSeveral) {
     make('small', {}, used > dir.totalBytes * FULL ? troubled(free) : free), path);
 }
 
-/** disks: the response of /cluster/disks, or null */
+function load(broker, total, dirs) {
+  const leads = `${number(broker.leads)} of ${count(total, 'partition')}`;
+  return [measure('leads', leads, bar(broker.leads, total, leads), make('small', {}, `preferred for ${number(broker.preferred)}, stores ${number(broker.stores)}`)),
+    dirs ? dirs.map(dir => disk(dir, dirs.length > 1)) : measure('disk', soft('not known'))];
+}
+
+const loss = broker => [make('p', { class: 'loss' }, `${count(broker.stores, 'replica')} offline`), soft(`preferred leader of ${count(broker.preferred, 'partition')}`)];
+
+/** Dead brokers come first, so that a phone shows them without scrolling. disks: the response of /cluster/disks, or null */
 export function showBrokers(cluster, disks) {
-  const silent = unannouncedDeaths(cluster), total = cluster.partitions.total;
-  show('brokers', cluster.metadata === 'unknown' ? note('Not known yet.') : make('ul', { class: 'brokers' }, cluster.brokers.map(broker => {
-    const isDown = !broker.live || silent.includes(broker.id), isController = !isDown && broker.id === cluster.controller?.id;
-    const dirs = disks?.brokers?.find(each => each.id === broker.id)?.dirs;
-    const leads = `${number(broker.leads)} of ${count(total, 'partition')}`;
-    return make('li', { class: `card ${isDown ? 'is-down' : isController ? 'is-controller' : ''}`, 'data-key': broker.id, 'data-broker': broker.id },
+  const silent = unannouncedDeaths(cluster), hasDied = broker => !broker.live || silent.includes(broker.id);
+  const brokers = [...cluster.brokers].sort((one, other) => hasDied(other) - hasDied(one));
+  show('brokers', cluster.metadata === 'unknown' ? note('Not known yet.') : make('ul', { class: 'brokers' }, brokers.map(broker => {
+    const isDown = hasDied(broker), isDamaged = !isDown && broker.offline > 0, isController = !isDown && broker.id === cluster.controller?.id;
+    const kind = isDown ? 'is-down' : isDamaged ? 'is-damaged' : isController ? 'is-controller' : '';
+    return make('li', { class: `card ${kind}`, 'data-key': broker.id, 'data-broker': broker.id },
       make('strong', {}, `Broker ${broker.id}`),
       isController && badge('is-controller', 'controller'), isDown && badge('', broker.live ? 'not responding' : 'down'),
-      broker.maintenance && badge('is-troubled', 'maintenance'), broker.drained && badge('is-troubled', 'drained'),
+      isDamaged && badge('is-troubled', `${count(broker.offline, 'replica')} offline`),
+      broker.maintenance && badge('is-marked', 'maintenance'), broker.drained && badge('is-marked', drainState(broker)),
       make('div', { class: 'soft' }, broker.address === null ? 'address not known' : name(broker.address), Boolean(broker.rack) && [', rack ', name(broker.rack)]),
-      measure('leads', leads, bar(broker.leads, total, leads), make('small', {}, `preferred for ${number(broker.preferred)}, stores ${number(broker.stores)}`)),
-      dirs ? dirs.map(dir => disk(dir, dirs.length > 1)) : measure('disk', soft('not known')));
+      isDown ? loss(broker) : load(broker, cluster.partitions.total, disks?.brokers?.find(each => each.id === broker.id)?.dirs));
   })));
 }

@@ -11,6 +11,10 @@ const STATES = { Stable: 'stable', Empty: 'no members', PreparingRebalance: 'reb
 
 const lag = value => known(value, () => value === 0 ? 0 : make('strong', {}, number(value)));
 
+/** Where a group starts in a partition without a commit depends on its consumers' settings, so the sum is only a lower bound. */
+const totalLag = ({ lag: sum, uncommittedPartitions }) => uncommittedPartitions > 0
+  ? [sum !== null && 'at least ', lag(sum), make('div', { class: 'soft' }, `${count(uncommittedPartitions, 'partition')} without a commit`)] : lag(sum);
+
 function topics(all) {
   const named = all.slice(0, NAMED_TOPICS).map((topic, index) => [index > 0 && ', ', name(topic)]);
   return all.length === 0 ? soft('none') : [named, all.length > NAMED_TOPICS && ` and ${count(all.length - NAMED_TOPICS, 'other')}`];
@@ -23,7 +27,7 @@ export const startGroups = () => startListing({
     ['state', group => known(group.state, state => STATES[state] ?? state), 'bare'],
     ['topics', group => known(group.topics, topics), 'text'],
     ['members', group => known(group.members, number), 'n'],
-    ['lag in records', group => lag(group.lag), 'n']],
+    ['lag in records', totalLag, 'n']],
   details: (group, pager) => [
     note('Coordinator: ', known(group.coordinator, id => `broker ${id}`)),
     make('div', {}, table(group.memberRows ?? [], [

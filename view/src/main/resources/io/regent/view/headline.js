@@ -1,7 +1,7 @@
 // The top of the page: what is wrong, worst first. It calls the cluster healthy only if it knows that.
 import { facts, make, note, show } from './dom.js';
 import { operationsHeadline } from './operations.js';
-import { clock, count, list, number, span } from './units.js';
+import { brokersText, clock, count, list, number, span } from './units.js';
 
 /** A smaller difference between the brokers' numbers of leaders is not worth a remark. */
 const UNEVEN_LEADERS = 6;
@@ -17,14 +17,15 @@ export function unannouncedDeaths({ zookeeper, deaths, brokers }) {
 }
 
 function alarms(cluster) {
-  const { zookeeper, partitions: { leaderless, belowMinIsr, underReplicated } } = cluster;
-  const dead = unannouncedDeaths(cluster), others = underReplicated - belowMinIsr;
+  const { zookeeper, plan, partitions: { leaderless, belowMinIsr, underReplicated, copying } } = cluster;
+  const dead = unannouncedDeaths(cluster), others = underReplicated - belowMinIsr - copying;
   return [
     !zookeeper.reachable && `ZooKeeper has been unreachable since ${clock(zookeeper.unreachableSince)}. No failover is possible.`,
     dead.length > 0 && `${areText(dead)} not responding.`,
     leaderless > 0 && `${count(leaderless, 'partition')} ${has(leaderless)} no leader.`,
     belowMinIsr > 0 && `${count(belowMinIsr, 'partition')} ${belowMinIsr === 1 ? 'refuses' : 'refuse'} writes with acks=all.`,
-    others > 0 && [count(others, belowMinIsr > 0 ? 'more partition' : 'partition'), ' ', unbroken('under-replicated.')]].filter(Boolean);
+    others > 0 && [count(others, belowMinIsr > 0 ? 'more partition' : 'partition'), ' ', unbroken('under-replicated.')],
+    plan?.stuck && 'The plan is stuck.'].filter(Boolean);
 }
 
 function state({ metadata, zookeeper, controller, partitions, terms }, isTroubled) {
@@ -32,7 +33,7 @@ function state({ metadata, zookeeper, controller, partitions, terms }, isTrouble
   if (metadata === 'outdated') return `Broker ${terms[0].controller} is the controller, and has sent this node nothing.`;
   if (controller === null) return 'No controller is known.';
   if (!zookeeper.reachable) return `Broker ${controller.id} is the last known controller.`;
-  const health = isTroubled ? '' : partitions.total === 0 ? ' There are no partitions yet.' : ' All partitions are healthy.';
+  const health = isTroubled || partitions.belowMinIsr === null ? '' : partitions.total === 0 ? ' There are no partitions yet.' : ' All partitions are healthy.';
   return `Broker ${controller.id} is the controller.${health}`;
 }
 
@@ -61,18 +62,22 @@ function explanations({ at, broker, zookeeper, metadata, partitions, plan, reass
 export function showHeadline(cluster) {
   const { controller, partitions, brokers, findings, unreadable, transactions, groups } = cluster;
   const wrong = alarms(cluster), down = brokers.filter(broker => !broker.live).map(broker => broker.id);
-  const remarks = [down.length > 0 && `${areText(down)} down.`, ...operationsHeadline(cluster, areText), unevenLeaders(cluster)].filter(Boolean);
+  const damaged = brokers.filter(broker => broker.live && broker.offline > 0).map(broker => broker.id);
+  const remarks = [down.length > 0 && `${areText(down)} down.`, damaged.length > 0 && `Replicas on ${brokersText(damaged)} are offline.`,
+    ...operationsHeadline(cluster, areText), unevenLeaders(cluster)].filter(Boolean);
   show('verdict', wrong.map(sentence => make('b', {}, sentence, ' ')),
     wrong.length === 0 && state(cluster, false),
     make('span', { class: 'remarks' }, wrong.length > 0 && state(cluster, true), remarks.map(sentence => ` ${sentence}`)));
   show('facts', cluster.metadata !== 'unknown' && facts([
     `${brokers.length - down.length - unannouncedDeaths(cluster).length} of ${count(brokers.length, 'broker')} live`, count(partitions.total, 'partition'),
-    groups.lag > 0 && `consumer lag ${count(groups.lag, 'record')}`, cluster.zookeeper.reachable && 'ZooKeeper connected',
+    partitions.copying > 0 && `${number(partitions.copying)} being copied`,
+    groups.lag > 0 && `consumer lag ${groups.uncommittedPartitions > 0 ? 'at least ' : ''}${count(groups.lag, 'record')}`,
+    cluster.zookeeper.reachable && 'ZooKeeper connected',
     controller?.since !== undefined && `controller epoch ${controller.epoch}, since ${clock(controller.since)}`]));
   show('explanations', explanations(cluster).map(sentence => note(sentence)));
   show('last-known', !cluster.zookeeper.reachable && make('p', { class: 'troubled' }, 'Conditions and leaders are as last known, before ZooKeeper became unreachable.'));
   show('findings', findings.map(each => make('p', { class: each.level === 'error' ? 'alarm' : 'soft' }, `${each.message} ${each.remedy}`)),
     unreadable.map(reason => make('p', { class: 'alarm' }, reason)));
   show('late', transactions?.late + transactions?.latePartitions > 0
-    && make('p', { class: 'alarm' }, 'A transaction is late: read_committed consumers are blocked by it. See Transactions below.'));
+    && make('p', { class: 'alarm' }, 'A transaction is late: read_committed consumers are blocked by it. See ', make('a', { href: '#/groups' }, 'Transactions'), '.'));
 }

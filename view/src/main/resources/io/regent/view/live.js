@@ -5,6 +5,7 @@ import { byId, facts, make, name, note, show, soft, table, troubled } from './do
 import { showFailover } from './failover.js';
 import { startGroups } from './groups.js';
 import { showHeadline } from './headline.js';
+import { startNavigation } from './navigation.js';
 import { showHealing, showPlan, showReassignments } from './operations.js';
 import { get, repeat } from './requests.js';
 import { startTopics } from './topics.js';
@@ -48,6 +49,7 @@ async function refresh() {
   for (const part of [showHeadline, showHealing, showPlan, showReassignments, showFailover, showTransactions, showChanges, showTerms]) part(cluster);
 }
 
+startNavigation();
 repeat(CLUSTER_PAUSE_MS, refresh);
 repeat(DISKS_PAUSE_MS, async () => { disks = await get('/cluster/disks').catch(() => null); });
 startTopics();

@@ -1,6 +1,6 @@
 // The plan, the reassignments of other tools, and healing.
 import { historyLink } from './changes.js';
-import { bar, byId, facts, make, show, table } from './dom.js';
+import { bar, byId, facts, make, name, show, table } from './dom.js';
 import { brokersText, byteRate, bytes, count, list, number, span } from './units.js';
 
 /** The list of reassignments is a few seconds older than the plan, and may still have a move that has ended. */
@@ -28,13 +28,38 @@ function progress(done, total, obstacle, ...more) {
     obstacle && make('div', { class: 'troubled' }, obstacle)];
 }
 
-/** Sentences for the headline. areText makes their subject from ids of brokers. */
+/** A broker with the mark may be switched off only when it is empty. */
+export const drainState = broker => broker.stores > 0 ? `draining, ${number(broker.stores)} left` : 'drained';
+
+/** Sentences for the headline, which raises an alarm of its own for a stuck plan. areText makes their subject from ids of brokers. */
 export function operationsHeadline({ brokers, plan }, areText) {
-  const marked = (mark, words) => {
-    const ids = brokers.filter(broker => broker[mark]).map(broker => broker.id);
-    return ids.length > 0 && `${areText(ids)} ${words}.`;
-  };
-  return [marked('maintenance', 'in maintenance'), marked('drained', 'drained'), hasPlan(plan) && !hasEnded(plan) && `A plan ${PLAN_STATES[plan.state]}.`];
+  const about = (some, words) => some.length > 0 && `${areText(some.map(broker => broker.id))} ${words}.`;
+  const draining = brokers.filter(broker => broker.drained && broker.stores > 0);
+  return [about(brokers.filter(broker => broker.maintenance), 'in maintenance'),
+    about(draining, `draining, ${count(draining.reduce((sum, broker) => sum + broker.stores, 0), 'replica')} left`),
+    about(brokers.filter(broker => broker.drained && broker.stores === 0), 'drained'),
+    hasPlan(plan) && !hasEnded(plan) && !plan.stuck && `A plan ${PLAN_STATES[plan.state]}.`];
+}
+
+function limit({ limitBytesPerSecond, lowerRates }) {
+  if (limitBytesPerSecond === null) return 'no limit';
+  return lowerRates?.length > 0 ? `lowest limit ${byteRate(lowerRates[0].bytesPerSecond)}, not the plan’s ${byteRate(limitBytesPerSecond)}`
+    : `limit ${byteRate(limitBytesPerSecond)} for each broker`;
+}
+
+/** A sentence for each rate that holds the plan below its own limit. */
+function foreignRates(rates) {
+  return [...new Set(rates.map(each => each.bytesPerSecond))].map(rate => {
+    const all = rates.filter(each => each.bytesPerSecond === rate).map(each => each.broker), ids = all.filter(id => id !== null);
+    const places = [all.includes(null) && 'as the cluster default', ids.length > 0 && `on ${brokersText(ids)}`].filter(Boolean);
+    return `Another client has set a replication rate of ${byteRate(rate)} ${places.join(' and ')}, which stays in force.`;
+  });
+}
+
+function wayOut({ state, awaited }, healing) {
+  return ['No move advances. Remove the obstacle, replace the plan with “regent replicas plan” and “apply”, or end it with ',
+    state === 'cancelling' ? ['“regent replicas cancel ', name('--force”.')] : '“regent replicas cancel”.',
+    healing?.enabled && awaited.length > 0 && ' Healing takes the plan over when a dead broker is due.'];
 }
 
 /** isCurrent: false while ZooKeeper is unreachable, when the last rate and estimate mean nothing */
@@ -43,20 +68,25 @@ function planFacts(plan, isCurrent) {
   const moves = [`${number(done)} of ${count(total, 'move')} done`, running > 0 && `${number(running)} running`,
     pending > 0 && `${number(pending)} ${hasEnded(plan) ? 'not made' : 'waiting'}`, skipped > 0 && `${number(skipped)} skipped`];
   return hasEnded(plan) ? moves : [...moves, isCurrent && plan.state !== 'waiting-for-controller' && `${byteRate(plan.bytesPerSecond)} in total`,
-    plan.limitBytesPerSecond === null ? 'no limit' : `limit ${byteRate(plan.limitBytesPerSecond)} for each broker`, isCurrent && timeLeft(plan.secondsLeft)];
+    limit(plan), isCurrent && timeLeft(plan.secondsLeft)];
 }
 
-export function showPlan({ plan, zookeeper }) {
+export function showPlan({ plan, healing, zookeeper }) {
   byId('plan').hidden = !hasPlan(plan);
-  if (!hasPlan(plan)) return;
+  byId('no-plan').hidden = hasPlan(plan);
+  if (!hasPlan(plan)) return show('no-plan-state', plan === null ? 'Not known yet.' : 'There is no plan. “regent replicas plan” makes one.');
   const purpose = plan.emptied.length === 0 ? '' : `, which ${plan.origin === 'healing' ? 'heals' : 'empties'} ${brokersText(plan.emptied)},`;
-  show('plan-state', `Plan ${plan.id}${purpose} ${PLAN_STATES[plan.state]}.`);
+  show('plan-state', `Plan ${plan.id}${purpose} ${plan.stuck ? 'is stuck' : PLAN_STATES[plan.state]}.`,
+    plan.continues !== null && ` It continues plan ${plan.continues}.`);
   show('plan-progress', plan.bytesTotal > 0 ? progress(plan.bytesDone, plan.bytesTotal) : bar(plan.moves.done + plan.moves.skipped, plan.moves.total, 'moves'));
   show('plan-facts', facts(planFacts(plan, zookeeper.reachable)));
   show('plan-notes', warnings([
     !zookeeper.reachable && 'This is the last state that was read before ZooKeeper became unreachable.',
     plan.state === 'waiting-for-controller' && 'There is no controller, or it is Apache Kafka’s. The plan continues when a Regent node is the controller.',
-    ...plan.notes].filter(Boolean)));
+    plan.awaited.length > 0 && `The plan cannot finish without ${brokersText(plan.awaited)}.`,
+    ...foreignRates(plan.lowerRates ?? []),
+    ...plan.accepted.map(each => !hasEnded(plan) && `An operator has accepted that ${each.consequence}.`),
+    ...plan.notes].filter(Boolean)), plan.stuck && make('p', {}, wayOut(plan, healing)));
   show('plan-running', table(plan.running, [['running', link, 'named'], ['replicas', move => `${list(move.from)} → ${list(move.to)}`], ['source', move => move.source ?? 'none'],
     ['progress', move => progress(move.bytesDone, move.bytesTotal, move.obstacle), 'progress bare']], { key }));
   show('plan-waiting', table(plan.waiting, [['waiting', each => count(each.moves, 'move'), 'named'], ['reason', each => each.reason, 'text'], ['for example', link]]));
@@ -92,6 +122,6 @@ export function showHealing({ healing, at }) {
   show('healing-problems', warnings(healing.estimate?.problems ?? []));
   const verb = healing.enabled ? 'is due' : 'would be due';
   const due = broker => broker.state === 'delayed' || broker.state === 'postponed' ? `; healing ${verb} in ${span(broker.due - at)}` : '';
-  show('healing-dead', table(healing.dead, [['broker', broker => `broker ${broker.id}`], ['dead for', broker => span(at - broker.since)],
+  show('healing-dead', table(healing.dead, [['broker', broker => `broker ${broker.id}${broker.directory ? ', a log directory' : ''}`], ['dead for', broker => span(at - broker.since)],
     ['replicas', broker => number(broker.replicas)], ['state', broker => broker.reason + due(broker), 'text bare']]));
 }

@@ -4,16 +4,21 @@ import { facts, known, make, name, note, soft, table, troubled } from './dom.js'
 import { startListing } from './listing.js';
 import { byteRate, bytes, duration, list, number, rate } from './units.js';
 
-function topicCondition({ leaderless, belowMinIsr, underReplicated, internal }) {
-  const others = underReplicated - belowMinIsr;
+/** A partition that is in sync may still refuse writes, so it is called healthy only if its minimum is known to be met. */
+const soundness = belowMinIsr => belowMinIsr === null ? 'in sync' : 'healthy';
+
+function topicCondition({ leaderless, belowMinIsr, underReplicated, copying, internal }) {
+  const others = underReplicated - belowMinIsr - copying;
   const parts = [leaderless > 0 && `${number(leaderless)} without a leader`, belowMinIsr > 0 && `${number(belowMinIsr)} refusing writes`,
     others > 0 && `${number(others)} under-replicated`].filter(Boolean);
-  return parts.length === 0 ? soft(internal ? 'healthy, internal' : 'healthy') : parts.map(part => make('div', { class: 'troubled' }, part));
+  const sound = [soundness(belowMinIsr), internal && 'internal', copying > 0 && `${number(copying)} being copied`].filter(Boolean);
+  return parts.length === 0 ? soft(sound.join(', ')) : parts.map(part => make('div', { class: 'troubled' }, part));
 }
 
-function partitionCondition({ condition, belowMinIsr, minIsr }) {
+function partitionCondition({ condition, belowMinIsr, copying, minIsr }) {
   if (belowMinIsr) return troubled(`refuses writes, needs ${minIsr} in sync`);
-  return condition === 'in-sync' ? soft('healthy') : troubled(condition === 'leaderless' ? 'no leader' : condition);
+  if (copying) return soft('being copied');
+  return condition === 'in-sync' ? soft(soundness(belowMinIsr)) : troubled(condition === 'leaderless' ? 'no leader' : condition);
 }
 
 /** The value as it is set, and in readable units if it is a size or a time. */

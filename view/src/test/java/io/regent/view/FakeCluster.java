@@ -10,6 +10,7 @@ import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.NoticedDeath;
 import io.regent.controller.loop.PastTerm;
+import io.regent.metadata.ForeignRate;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +41,8 @@ public final class FakeCluster implements ControllerInsight {
     public volatile List<OpenTransaction> transactions = List.of();
     public volatile List<Finding> findings = List.of();
     public volatile Set<Integer> suspected = Set.of();
+    public volatile Set<Integer> withUncappedMinIsr = Set.of();
+    public volatile List<ForeignRate> lowerRates = List.of();
     public volatile List<PastTerm> terms = List.of();
     public volatile Optional<OperationsState> operations = Optional.empty();
     public volatile OptionalLong zooKeeperUnreachableSinceMs = OptionalLong.empty();
@@ -67,6 +70,7 @@ public final class FakeCluster implements ControllerInsight {
                 () -> respond(reassignments),
                 () -> respond(transactions),
                 () -> CompletableFuture.completedFuture(operations),
+                () -> respond(lowerRates),
                 () -> zooKeeperUnreachableSinceMs,
                 () -> settings,
                 brokers);
@@ -157,5 +161,10 @@ public final class FakeCluster implements ControllerInsight {
     @Override
     public List<Finding> findings() {
         return findings;
+    }
+
+    @Override
+    public Set<Integer> withUncappedMinIsr() {
+        return withUncappedMinIsr;
     }
 }

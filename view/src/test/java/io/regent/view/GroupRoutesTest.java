@@ -100,6 +100,15 @@ class GroupRoutesTest {
     }
 
     @Test
+    void partitionsThatTheLagLeavesOutAreCountedWithAndWithoutMembers() throws Exception {
+        JsonNode groups = served.json("/cluster/groups");
+
+        assertThat(columns(groups.get("rows"), "id", "members", "uncommittedPartitions"))
+                .containsExactly("a 0 1", "c 1 2", "b 0 2");
+        assertThat(fields(groups, "uncommittedPartitions")).isEqualTo("5");
+    }
+
+    @Test
     void badRequestsAreExplained() throws Exception {
         assertThat(served.get("/cluster/group?id=d").statusCode()).isEqualTo(404);
         assertThat(served.get("/cluster/group").body()).isEqualTo("The parameter id is required.\n");

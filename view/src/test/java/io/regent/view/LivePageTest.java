@@ -7,6 +7,7 @@ import io.regent.broker.AdminEndpoint;
 import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;
+import io.regent.metadata.ForeignRate;
 import io.regent.testing.Browser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,7 +18,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -135,6 +138,19 @@ class LivePageTest {
         browser.driver().findElement(By.cssSelector(selector)).click();
     }
 
+    private static void navigate(String view) {
+        String link = "nav [href='#/" + view + "']";
+        click(link);
+        await(link + "[aria-current]", "");
+    }
+
+    private static List<String> visibleHeadings() {
+        return browser.driver().findElements(By.cssSelector("main h2")).stream()
+                .filter(WebElement::isDisplayed)
+                .map(WebElement::getText)
+                .toList();
+    }
+
     /** Looks at the page as on a desktop in light colours, and as on a phone in dark ones. */
     private static void assertReadable(String state) {
         for (int width : List.of(1400, 400)) {
@@ -161,7 +177,7 @@ class LivePageTest {
     void aHealthyClusterHasARowForEachTopicWithInternalOnesLast() {
         openShop();
         addGroup("billing", 250_000);
-        browser.open(endpoint.url(), 1400, 900);
+        browser.open(endpoint.url() + "#/topics", 1400, 900);
 
         await("#verdict", "Broker 1 is the controller. All partitions are healthy.");
         await("#topics [data-key=orders]", "360 MB");
@@ -198,7 +214,7 @@ class LivePageTest {
         openShop();
         cluster.die(3);
         announceShop(1);
-        browser.open(endpoint.url(), 1400, 900);
+        browser.open(endpoint.url() + "#/topics", 1400, 900);
 
         await("#verdict", "53 more partitions under-replicated.");
         assertThat(browser.text("#verdict"))
@@ -217,14 +233,15 @@ class LivePageTest {
         openShop();
         addGroup("billing", 250_000);
         addGroup("search-indexer", 100_000);
-        browser.open(endpoint.url(), 1400, 900);
+        browser.open(endpoint.url() + "#/groups", 1400, 900);
 
         await("#groups", "600,000");
         click("#groups .opener");
 
         await("#groups .details [data-key=orders-3]", "150,000");
         assertThat(browser.text("#groups .details [data-key=worker-2]")).contains("client of worker-2", "10.0.0.7");
-        await("#facts", "lag 600,000 records");
+        await("#facts", "lag at least 600,000 records");
+        assertThat(browser.text("#groups [data-key=billing]")).contains("at least 0", "8 partitions without a commit");
         assertReadable("lagging-group");
     }
 
@@ -252,7 +269,10 @@ class LivePageTest {
         await("#reassignments [data-key=orders-5]", "broker 2 is down");
         await("#plan-running", "orders-0");
         await("#topics", "very-long-name");
-        assertReadable("drain");
+        for (String view : List.of("overview", "topics", "groups", "plan")) {
+            navigate(view);
+            assertReadable("drain-" + view);
+        }
     }
 
     @Test
@@ -336,11 +356,12 @@ class LivePageTest {
                         state(name, 0, 2, List.of(2), List.of(1, 2)),
                         state(FakeBrokers.OFFSETS, 0, 1, List.of(1), List.of(1))));
         cluster.brokers.commit("a\u202Eb\n\u001b[31m&=", Map.of(new TopicPartition(name, 0), 0L));
-        browser.open(endpoint.url(), 1000, 900);
+        browser.open(endpoint.url() + "#/groups", 1000, 900);
 
         await("#groups", "a\\u{202E}b\\u{A}\\u{1B}[31m&=");
         click("#groups .opener");
         await("#groups .details", name + "-0");
+        navigate("topics");
         await("#topics", name);
         await("#changes", name + "-0");
         click("#topics .opener");
@@ -373,7 +394,7 @@ class LivePageTest {
     @Test
     void openRowsAndTheFocusSurviveRefreshesAndAHistoryOpensByKeyboard() {
         openShop();
-        browser.open(endpoint.url(), 400, 900);
+        browser.open(endpoint.url() + "#/topics", 400, 900);
         await("#topics", "orders");
         click("#topics-controls input");
         press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER);
@@ -408,13 +429,14 @@ class LivePageTest {
         for (int group = 0; group < 1_000; group++) {
             cluster.brokers.commit("group-" + group, Map.of(new TopicPartition("topic-" + group, 0), 0L));
         }
-        browser.open(endpoint.url(), 1000, 900);
+        browser.open(endpoint.url() + "#/groups", 1000, 900);
         await("#facts", "200,050 partitions");
         await("#topics .pager", "1 to 20 of 2,001");
         await("#groups .pager", "1 to 20 of 1,000");
 
         click("#groups .pager button:last-child");
         await("#groups .pager", "21 to 40 of 1,000");
+        navigate("topics");
         browser.driver().findElement(By.cssSelector("#topics-controls input")).sendKeys("topic-1999");
         await("#topics tbody tr", "topic-1999");
         click("#topics .opener");
@@ -441,7 +463,7 @@ class LivePageTest {
         KafkaMetricsGroup replicas = new KafkaMetricsGroup("kafka.server", "ReplicaManager");
         replicas.newGauge("PartitionsWithLateTransactionsCount", () -> 3);
         try {
-            browser.open(endpoint.url(), 1000, 900);
+            browser.open(endpoint.url() + "#/groups", 1000, 900);
 
             await("#transactions", "2 open at this coordinator, 1 late");
             await("#transactions", "3 partitions of this broker with a late transaction");
@@ -463,11 +485,13 @@ class LivePageTest {
         cluster.reassignments = List.of(
                 new Reassignment("orders", 0, List.of(3), List.of(1), 1, 1, List.of()),
                 new Reassignment("orders", 7, List.of(3), List.of(1), 1, 1, List.of()));
-        browser.open(endpoint.url(), 1000, 900);
+        browser.open(endpoint.url() + "#/plan", 1000, 900);
 
-        await("#verdict", "Broker 2 is down. Broker 3 is in maintenance. Broker 1 is drained. A plan is running.");
+        await(
+                "#verdict",
+                "Broker 2 is down. Broker 3 is in maintenance. Broker 1 is draining, 12 replicas left. A plan is running.");
         await("[data-broker='3']", "maintenance");
-        await("[data-broker='1']", "drained");
+        await("[data-broker='1']", "draining, 12 left");
         await("#plan-progress", "1.5 GB of 6 GB");
         assertThat(browser.text("#plan-facts"))
                 .contains("3 of 12 moves done", "48 MB/s", "limit 50 MB/s", "about 94 s left");
@@ -483,5 +507,80 @@ class LivePageTest {
         cluster.operations = Optional.of(SampleOperations.state(false));
         await("#plan-state", "waits for a Regent controller");
         assertThat(browser.text("#plan-facts")).doesNotContain("left");
+    }
+
+    @Test
+    void eachViewShowsItsOwnSectionsAndTheBackButtonReturns() {
+        openShop();
+        browser.open(endpoint.url(), 400, 900);
+        await("#verdict", "healthy");
+        assertThat(visibleHeadings()).contains("Brokers").doesNotContain("Topics", "Plan");
+
+        navigate("topics");
+        assertThat(visibleHeadings()).containsExactly("Topics");
+        navigate("groups");
+        navigate("plan");
+        assertThat(browser.text("main")).contains("All partitions are healthy.", "There is no plan.");
+
+        browser.driver().navigate().back();
+        await("nav [aria-current]", "Groups");
+        assertThat(visibleHeadings()).containsExactly("Consumer groups", "Transactions");
+    }
+
+    @Test
+    void anAddedReplicaRaisesNoAlarmUntilItsDirectoryFails() {
+        openShop();
+        List<Integer> all = List.of(1, 2, 3, 4);
+        UpdateMetadataPartitionState moving = state("orders", 0, 1, List.of(1, 2, 3), all);
+        cluster.reassignments = List.of(new Reassignment("orders", 0, List.of(4), List.of(1), 1, 1, List.of()));
+        cluster.announce(all, List.of(moving));
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("#facts", "1 being copied");
+        await("#topics [data-key=orders]", "healthy, 1 being copied");
+        assertThat(browser.text("#verdict")).contains("All partitions are healthy.");
+
+        cluster.announce(all, List.of(moving.duplicate().setOfflineReplicas(List.of(4))));
+        await("#verdict", "1 partition under-replicated.");
+        await("[data-broker='4']", "1 replica offline");
+        await("#reassignments", "the log directory on broker 4 has failed");
+    }
+
+    @Test
+    void anOldKafkaThatRefusesWritesIsNotCalledHealthy() {
+        cluster.withUncappedMinIsr = Set.of(2);
+        cluster.configure("single", Map.of("min.insync.replicas", "2"));
+        cluster.announce(List.of(1, 2), List.of(state("single", 0, 2, List.of(2), List.of(2))));
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("#verdict", "1 partition refuses writes with acks=all.");
+        await("#topics", "1 refusing writes");
+        assertThat(browser.text("#verdict")).doesNotContain("healthy", "under-replicated");
+    }
+
+    @Test
+    void aStuckPlanIsAnAlarmWithAWayOutAndTheDeadBrokerComesFirst() {
+        cluster.announce(List.of(1, 3), orders(1, 3));
+        cluster.operations = Optional.of(SampleOperations.stuck());
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("#verdict b:last-of-type", "The plan is stuck.");
+        await("#brokers .card", "Broker 2 down");
+        assertThat(browser.text("#plan")).contains("cannot finish without broker 2", "regent replicas cancel");
+        assertThat(browser.text("main")).contains("12 replicas offline").doesNotContain("is running");
+        assertReadable("stuck");
+    }
+
+    @Test
+    void lowerRatesOfOtherClientsAreShownWithWhereTheyAreSet() {
+        cluster.operations = Optional.of(SampleOperations.state(true));
+        cluster.lowerRates = List.of(
+                new ForeignRate(OptionalInt.of(1), 100_000),
+                new ForeignRate(OptionalInt.of(3), 100_000),
+                new ForeignRate(OptionalInt.empty(), 2_000_000));
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("#plan-facts", "lowest limit 100 kB/s, not the plan’s 50 MB/s");
+        assertThat(browser.text("#plan-notes")).contains("100 kB/s on brokers 1, 3", "2 MB/s as the cluster default");
     }
 }

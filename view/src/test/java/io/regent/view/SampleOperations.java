@@ -64,6 +64,25 @@ final class SampleOperations {
                 marks, Optional.of(head), status, hasRegentController, Optional.of(healing), List.of());
     }
 
+    /** The plan of {@link #state}, when all its moves wait for the dead broker. */
+    static OperationsState stuck() {
+        OperationsState sound = state(true);
+        String obstacle = "broker 2 is not live";
+        PlanStatus status = new PlanStatus(
+                PlanStatus.Phase.RUNNING,
+                3,
+                0,
+                List.of(),
+                1,
+                List.of(running(0, Optional.of(obstacle))),
+                List.of(new PlanStatus.Waiting(obstacle, 8, orders(4))),
+                new PlanStatus.Transfer(0, 1_500_000_000L, 6_000_000_000L, 0, OptionalLong.empty()),
+                List.of(),
+                true,
+                new TreeSet<>(Set.of(2)));
+        return new OperationsState(sound.marks(), sound.plan(), status, true, sound.healing(), List.of());
+    }
+
     private static PlanStatus.Running running(int partition, Optional<String> obstacle) {
         return new PlanStatus.Running(
                 orders(partition), Replicas.of(1, 2), Replicas.of(3, 2), 1, 250_000_000, 500_000_000, obstacle);

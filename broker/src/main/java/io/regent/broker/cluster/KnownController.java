@@ -43,4 +43,9 @@ record KnownController(ControllerNode node, ClusterZnodes znodes) implements Bro
     public List<Finding> findings() {
         return node.status().findings();
     }
+
+    @Override
+    public Set<Integer> withUncappedMinIsr() {
+        return node.status().withUncappedMinIsr();
+    }
 }

@@ -37,8 +37,10 @@ public final class OperationsMetrics implements AutoCloseable {
                 status -> Math.max(
                         0, status.transfer().bytesTotal() - status.transfer().bytesDone()));
         ofOpenPlan("PlanBytesPerSecond", status -> status.transfer().bytesPerSecond());
+        ofOpenPlan("PlanStuck", status -> status.isStuck() ? 1 : 0);
         ofHealing("HealingEnabled", report -> report.enabled() ? 1 : 0);
-        ofHealing("HealingDeadBrokers", report -> report.dead().size());
+        ofHealing("HealingDeadBrokers", report -> report.dead().size() - withFailedDirectory(report));
+        ofHealing("HealingFailedDirectoryBrokers", OperationsMetrics::withFailedDirectory);
         ofHealing(
                 "HealingActiveBrokers",
                 report -> report.brokers(Verdict.HEALING).size());
@@ -54,6 +56,12 @@ public final class OperationsMetrics implements AutoCloseable {
         ofEstimate("HealingPartitions", Estimate::partitions);
         ofEstimate("HealingCopies", Estimate::copies);
         ofEstimate("HealingBytes", Estimate::bytes);
+    }
+
+    private static int withFailedDirectory(HealingReport report) {
+        return (int) report.dead().values().stream()
+                .filter(HealingReport.DeadBroker::isDirectory)
+                .count();
     }
 
     private void ofOpenPlan(String name, ToDoubleFunction<PlanStatus> value) {

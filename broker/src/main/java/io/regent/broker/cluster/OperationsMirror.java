@@ -1,6 +1,8 @@
 package io.regent.broker.cluster;
 
 import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.metadata.ForeignRate;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +47,13 @@ public final class OperationsMirror {
         return reading.copy()
                 .completeOnTimeout(null, Math.max(0, WAIT_MS - readingForMs()), TimeUnit.MILLISECONDS)
                 .thenApply(done -> last);
+    }
+
+    /** The rates of other clients that limit the open plan. This reads the configuration of every broker, so it is no part of {@link #refresh}. */
+    public CompletableFuture<List<ForeignRate>> lowerRates() {
+        return read().thenCompose(state -> state.flatMap(OperationsState::openPlan)
+                .map(znodes::lowerRates)
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of())));
     }
 
     /** When the read in progress began, in milliseconds since 1970; empty unless it is overdue. */

@@ -40,12 +40,18 @@ class OperationsMetricsTest {
                 List.of(),
                 List.of(),
                 new PlanStatus.Transfer(0, 300, 1_000, 50, OptionalLong.empty()),
-                List.of());
+                List.of(),
+                true,
+                new TreeSet<>());
         HealingReport healing = new HealingReport(
                 false,
                 1,
                 1,
-                new TreeMap<>(Map.of(4, new HealingReport.DeadBroker(1, 1, 1, 1, 8, HealingReport.Verdict.DISABLED))),
+                new TreeMap<>(Map.of(
+                        4,
+                        new HealingReport.DeadBroker(1, 1, 1, 1, 8, HealingReport.Verdict.DISABLED),
+                        5,
+                        new HealingReport.DeadBroker(1, 1, 1, 1, 2, HealingReport.Verdict.DELAYED, true))),
                 Optional.of(new HealingReport.Estimate(new TreeSet<>(Set.of(4)), 7, 8, 900, List.of())));
         return Optional.of(new OperationsState(
                 BrokerMarks.NONE.withMaintenance(Set.of(1, 2), 1),
@@ -85,6 +91,8 @@ class OperationsMetricsTest {
                             "HealingBytes",
                             900)
                     .forEach((name, value) -> assertThat(gauge(name)).as(name).isEqualTo(value.doubleValue()));
+            assertThat(List.of("PlanStuck", "HealingDeadBrokers", "HealingFailedDirectoryBrokers"))
+                    .allMatch(name -> gauge(name) == 1);
 
             state = state(PlanStatus.Phase.CANCELLED);
             assertThat(gauge("PlanMovesRemaining")).isZero();

@@ -1,6 +1,7 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.ClientSettings;
+import io.regent.controller.fitness.BrokerSurvey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -28,8 +29,6 @@ import org.apache.kafka.common.requests.RequestHeader;
  * closed.
  */
 public final class BrokerProbe implements AutoCloseable {
-    private static final int PRODUCE_VERSION_OF_KAFKA_3_7 = 10;
-
     /** The highest version that every Kafka since 2.1 supports. */
     private static final short METADATA_VERSION = 7;
 
@@ -152,12 +151,12 @@ public final class BrokerProbe implements AutoCloseable {
         connection.close();
     }
 
-    /** Whether the broker requires no more in-sync replicas than a partition has. That came with Kafka 3.7, as did version 10 of Produce. */
+    /** Whether the broker requires no more in-sync replicas than a partition has. */
     public boolean capsMinIsr() throws IOException {
         short version = 0;
         ApiVersionsResponse offered = (ApiVersionsResponse)
                 send(ApiKeys.API_VERSIONS, version, new ApiVersionsRequest.Builder().build(version));
         ApiVersion produce = offered.apiVersion(ApiKeys.PRODUCE.id);
-        return produce == null || produce.maxVersion() >= PRODUCE_VERSION_OF_KAFKA_3_7;
+        return produce == null || produce.maxVersion() >= BrokerSurvey.PRODUCE_VERSION_WITH_CAPPED_MIN_ISR;
     }
 }

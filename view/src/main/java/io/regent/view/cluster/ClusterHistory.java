@@ -1,6 +1,5 @@
 package io.regent.view.cluster;
 
-import io.regent.broker.cluster.TopicSettings;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -43,7 +42,7 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
 
     private record Announcement(long atMs, MetadataSnapshot snapshot) {}
 
-    private final Supplier<TopicSettings> settings;
+    private final Supplier<HealthCriteria> criteria;
     private final Supplier<Set<Integer>> suspected;
     private final LongSupplier clockMs;
     private final BlockingQueue<Announcement> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
@@ -61,14 +60,14 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     /** @param clockMs milliseconds since 1970 */
     ClusterHistory(
             MetadataSnapshot now,
-            Supplier<TopicSettings> settings,
+            Supplier<HealthCriteria> criteria,
             Supplier<Set<Integer>> suspected,
             LongSupplier clockMs) {
         this.announced = now;
         this.suspected = suspected;
-        this.settings = settings;
+        this.criteria = criteria;
         this.clockMs = clockMs;
-        this.newest = Overview.of(now, settings.get());
+        this.newest = Overview.of(now, criteria.get(), AddedReplicas.NONE);
         now.aliveBrokers().forEach(broker -> brokers.put(broker.id(), broker));
         this.thread = Thread.ofPlatform().daemon().name("cluster-history").unstarted(this::run);
     }
@@ -104,7 +103,7 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
 
     /** Counts the last announcement again if a suspicion has begun or ended since. */
     void checkSuspects(long atMs) {
-        if (!liveIds(announced.without(suspected.get())).equals(liveIds(lastSnapshot()))) {
+        if (!liveIds(announced.without(suspected.get())).equals(liveIds(last().snapshot()))) {
             add(atMs, announced);
         }
     }
@@ -117,8 +116,9 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     void add(long atMs, MetadataSnapshot next) {
         announced = next;
         MetadataSnapshot snapshot = next.without(suspected.get());
-        Overview now = Overview.of(snapshot, settings.get());
-        List<Change> found = changesTo(snapshot, lastSnapshot(), atMs);
+        Overview before = last();
+        List<Change> found = changesTo(snapshot, before.snapshot(), atMs);
+        Overview now = Overview.of(snapshot, criteria.get(), before.added().after(found));
         // Changes are shown newest first, so this puts those of internal topics last.
         found.sort(Comparator.comparing(change -> !Topic.isInternal(change.topic())));
         Moment moment =
@@ -188,15 +188,15 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
         }
     }
 
-    private synchronized MetadataSnapshot lastSnapshot() {
-        return newest.snapshot();
+    private synchronized Overview last() {
+        return newest;
     }
 
-    /** The newest announcement, with the current settings of the topics. */
+    /** The newest announcement, judged by the current criteria. */
     synchronized Overview overview() {
-        TopicSettings current = settings.get();
-        if (!newest.settings().equals(current)) {
-            newest = Overview.of(newest.snapshot(), current);
+        HealthCriteria current = criteria.get();
+        if (!newest.criteria().equals(current)) {
+            newest = Overview.of(newest.snapshot(), current, newest.added());
         }
         return newest;
     }

@@ -8,6 +8,7 @@ import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.NoticedDeath;
+import io.regent.metadata.ForeignRate;
 import io.regent.view.reading.ClusterReadings;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,21 +41,24 @@ public final class ClusterJson implements AutoCloseable {
     private final ClusterGauges gauges;
     private final ReassignmentsJson reassignments;
     private final TransactionsJson transactions;
+    private final Latest<List<ForeignRate>> lowerRates;
     private final TopicsJson topics;
     private final GroupsJson groups;
 
     public ClusterJson(BrokerInsight broker, ClusterReadings readings) {
         this.broker = broker;
+        this.reassignments =
+                new ReassignmentsJson(broker.reassignments(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         this.history = new ClusterHistory(
                 broker.metadata().current(),
-                broker.topicSettings(),
+                () -> new HealthCriteria(
+                        broker.topicSettings().get(), broker.controller().withUncappedMinIsr(), reassignments.added()),
                 broker.controller()::suspected,
                 System::currentTimeMillis);
         this.gauges = new ClusterGauges(history::overview);
         this.terms = new Terms(broker.brokerId(), broker.controller());
         this.transactions = new TransactionsJson(broker.transactions(), System::currentTimeMillis);
-        this.reassignments =
-                new ReassignmentsJson(broker.reassignments(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        this.lowerRates = new Latest<>(broker.lowerRates());
         this.topics = new TopicsJson(broker, readings, history::overview);
         this.groups = new GroupsJson(readings.groups());
         broker.metadata().addListener(history);
@@ -77,8 +81,9 @@ public final class ClusterJson implements AutoCloseable {
         groups.prepare();
         var moving = reassignments.read();
         var open = transactions.read();
+        var rates = lowerRates.read();
         Optional<OperationsState> operations = broker.operations().get().join();
-        CompletableFuture.allOf(moving, open).join();
+        CompletableFuture.allOf(moving, open, rates).join();
         Overview overview = history.overview();
         try (JsonGenerator json = JSON.createGenerator(out)) {
             json.writeStartObject();
@@ -92,7 +97,7 @@ public final class ClusterJson implements AutoCloseable {
             brokers(json, overview, operations);
             partitions(json, overview, query);
             ReassignmentsJson.write(json, moving.join(), overview.snapshot());
-            OperationsJson.write(json, operations);
+            OperationsJson.write(json, operations, rates.join());
             TransactionsJson.write(json, open.join());
             groups.writeSummary(json);
             terms(json);
@@ -156,6 +161,7 @@ public final class ClusterJson implements AutoCloseable {
         json.writeObjectField("leaderless", isKnown ? overview.leaderless() : null);
         json.writeObjectField("belowMinIsr", isKnown ? orNull(overview.belowMinIsr()) : null);
         json.writeObjectField("underReplicated", isKnown ? overview.underReplicated() : null);
+        json.writeObjectField("copying", isKnown ? overview.copying() : null);
         json.writeObjectField("matching", isKnown ? page.matching() : null);
         json.writeNumberField("offset", query.offset());
         json.writeArrayFieldStart("rows");
@@ -175,11 +181,12 @@ public final class ClusterJson implements AutoCloseable {
         json.writeStringField(
                 "condition", (isBelowMinIsr ? Overview.Condition.UNDER_REPLICATED : row.condition()).text());
         json.writeObjectField("belowMinIsr", row.isUncertain() ? null : isBelowMinIsr);
+        json.writeBooleanField("copying", row.condition() == Overview.Condition.COPYING);
         json.writeObjectField("minIsr", orNull(row.minIsr()));
         state(json, row.state(), row.condition() != Overview.Condition.LEADERLESS, row.inSync());
     }
 
-    private static Integer orNull(OptionalInt value) {
+    static Integer orNull(OptionalInt value) {
         return value.isPresent() ? value.getAsInt() : null;
     }
 
@@ -232,6 +239,7 @@ public final class ClusterJson implements AutoCloseable {
             json.writeNumberField("leads", each.getValue().leads());
             json.writeNumberField("preferred", each.getValue().preferred());
             json.writeNumberField("stores", each.getValue().stores());
+            json.writeNumberField("offline", each.getValue().offline());
             OperationsJson.writeMarks(json, operations, id);
             json.writeEndObject();
         }

@@ -53,6 +53,10 @@ public final class GroupsJson {
         head(json, sample);
         json.writeObjectField("total", known.map(List::size).orElse(null));
         JsonFields.number(json, "lag", groups.map(Groups::lag).orElse(OptionalLong.empty()));
+        JsonFields.number(
+                json,
+                "uncommittedPartitions",
+                groups.map(Groups::uncommittedPartitions).orElse(OptionalLong.empty()));
         JsonFields.page(
                 json,
                 known.map(all -> all.stream()
@@ -108,6 +112,9 @@ public final class GroupsJson {
         json.writeObjectField(
                 "partitions", details.map(found -> found.positions().size()).orElse(null));
         JsonFields.number(json, "lag", group.lag());
+        json.writeObjectField(
+                "uncommittedPartitions",
+                details.map(Group.Details::uncommittedPartitions).orElse(null));
     }
 
     private static void member(JsonGenerator json, Group.Member member) throws IOException {

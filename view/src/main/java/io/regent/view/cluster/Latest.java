@@ -58,7 +58,8 @@ final class Latest<T> {
                 .thenApply(done -> recent());
     }
 
-    private Optional<T> recent() {
+    /** The value as it is known now, without a refresh. */
+    Optional<T> recent() {
         return latest.filter(reading -> clockMs.getAsLong() - reading.atMs() <= MAX_AGE_MS)
                 .map(Reading::value);
     }

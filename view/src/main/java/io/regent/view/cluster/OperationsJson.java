@@ -3,6 +3,7 @@ package io.regent.view.cluster;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.regent.broker.cluster.OperationsState;
 import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.ForeignRate;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
@@ -20,7 +21,8 @@ final class OperationsJson {
     private OperationsJson() {}
 
     /** @param known empty until ZooKeeper has been read */
-    static void write(JsonGenerator json, Optional<OperationsState> known) throws IOException {
+    static void write(JsonGenerator json, Optional<OperationsState> known, Optional<List<ForeignRate>> lowerRates)
+            throws IOException {
         if (known.isEmpty()) {
             json.writeNullField("plan");
             json.writeNullField("healing");
@@ -32,6 +34,7 @@ final class OperationsJson {
             json.writeObjectFieldStart("plan");
             if (state.plan().isPresent()) {
                 plan(json, state.plan().get(), state);
+                lowerRates(json, state, lowerRates);
             } else {
                 json.writeStringField("state", "none");
             }
@@ -64,6 +67,13 @@ final class OperationsJson {
         PlanStatus status = state.status();
         boolean waits = state.openPlan().isPresent() && !state.hasRegentController();
         json.writeStringField("state", waits ? "waiting-for-controller" : text(status.phase()));
+        json.writeBooleanField("stuck", !waits && status.isStuck());
+        ClusterJson.ids(json, "awaited", List.copyOf(status.awaited()));
+        json.writeStringField("continues", head.continues().orElse(null));
+        JsonFields.objects(json, "accepted", Optional.of(List.copyOf(head.accepted())), (into, risk) -> {
+            into.writeStringField("risk", text(risk));
+            into.writeStringField("consequence", risk.consequence());
+        });
         json.writeStringField("id", head.id());
         json.writeStringField("origin", text(head.origin()));
         json.writeNumberField("created", head.createdMs());
@@ -85,6 +95,19 @@ final class OperationsJson {
                 waits ? OptionalLong.empty() : status.transfer().secondsLeft());
         moves(json, status);
         texts(json, "notes", status.notes());
+    }
+
+    /** The rates are some seconds older than the plan, which may have ended or got another limit since. */
+    private static void lowerRates(JsonGenerator json, OperationsState state, Optional<List<ForeignRate>> known)
+            throws IOException {
+        long limit =
+                state.openPlan().map(head -> head.bytesPerSecond().orElse(0)).orElse(0L);
+        Optional<List<ForeignRate>> lower = known.map(rates ->
+                rates.stream().filter(rate -> rate.bytesPerSecond() < limit).toList());
+        JsonFields.objects(json, "lowerRates", lower, (into, rate) -> {
+            into.writeObjectField("broker", ClusterJson.orNull(rate.brokerId()));
+            into.writeNumberField("bytesPerSecond", rate.bytesPerSecond());
+        });
     }
 
     private static void moves(JsonGenerator json, PlanStatus status) throws IOException {
@@ -132,6 +155,7 @@ final class OperationsJson {
             json.writeNumberField("since", broker.sinceMs());
             json.writeNumberField("due", broker.dueMs());
             json.writeNumberField("replicas", broker.replicas());
+            json.writeBooleanField("directory", broker.isDirectory());
             json.writeStringField("state", text(broker.verdict()));
             json.writeStringField("reason", broker.verdict().reason());
             json.writeEndObject();

@@ -1,37 +1,46 @@
 package io.regent.view.cluster;
 
-import io.regent.broker.cluster.TopicSettings;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
  * The partitions of one snapshot, counted, and in the order in which people want to see them: the worst condition first, then
  * internal topics last, then by name. Immutable; any thread.
  *
+ * @param added the replicas that announcements have added, and that have not been in sync yet
  * @param topics in that order
  * @param troubled the unhealthy partitions, worst first
  * @param belowMinIsr how many partitions have a leader but refuse {@code acks=all}; empty if that depends on settings that are not known
- * @param underReplicated how many have a live leader and lack a live replica in their ISR, including those below their minimum
+ * @param underReplicated how many have a live leader, and lack a live replica in their ISR or are below their minimum
+ * @param copying how many of those are only {@link Condition#COPYING}
+ * @param uncertainTopics the topics with a partition that {@link Row#isUncertain}
  * @param brokers what each broker that is live or has replicas leads and stores, by id
  */
 record Overview(
         MetadataSnapshot snapshot,
-        TopicSettings settings,
+        HealthCriteria criteria,
+        AddedReplicas added,
         List<TopicMetadata> topics,
         List<Row> troubled,
         int leaderless,
         OptionalInt belowMinIsr,
         int underReplicated,
+        int copying,
+        Set<String> uncertainTopics,
         SortedMap<Integer, Load> brokers) {
 
     /** The condition of a partition, worst first. */
@@ -39,47 +48,64 @@ record Overview(
         LEADERLESS,
         BELOW_MIN_ISR,
         UNDER_REPLICATED,
+        /** It lacks only replicas that a reassignment is adding, and these are online. */
+        COPYING,
         IN_SYNC;
 
-        /** As in the JSON. */
+        /** As in the JSON, where scripts rely on "under-replicated" for a partition that is copied. */
         String text() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return (this == COPYING ? UNDER_REPLICATED : this)
+                    .name()
+                    .toLowerCase(Locale.ROOT)
+                    .replace('_', '-');
         }
     }
 
     /**
      * @param inSync the live members of its ISR
-     * @param minIsr as its leader applies it: at most the number of replicas. Empty if the topic's settings are not known
+     * @param minIsr as its leader applies it. Empty if the topic's settings are not known
+     * @param isUncertain whether the partition might be below its minimum, although its condition does not say so
      */
-    record Row(String topic, PartitionMetadata state, List<Integer> inSync, Condition condition, OptionalInt minIsr) {
+    record Row(
+            String topic,
+            PartitionMetadata state,
+            List<Integer> inSync,
+            Condition condition,
+            OptionalInt minIsr,
+            boolean isUncertain) {}
 
-        /** Whether the partition might be below its minimum, although its condition does not say so. */
-        boolean isUncertain() {
-            return condition == Condition.UNDER_REPLICATED && minIsr.isEmpty();
-        }
-    }
-
-    /** @param preferred for how many partitions the broker is the preferred leader */
-    record Load(int leads, int preferred, int stores) {
-        private static final Load NONE = new Load(0, 0, 0);
+    /**
+     * @param preferred for how many partitions the broker is the preferred leader
+     * @param offline how many of its replicas are offline: all if it is down, otherwise those in a failed log directory
+     */
+    record Load(int leads, int preferred, int stores, int offline) {
+        private static final Load NONE = new Load(0, 0, 0, 0);
 
         private static Load sum(Load one, Load other) {
-            return new Load(one.leads + other.leads, one.preferred + other.preferred, one.stores + other.stores);
+            return new Load(
+                    one.leads + other.leads,
+                    one.preferred + other.preferred,
+                    one.stores + other.stores,
+                    one.offline + other.offline);
         }
     }
 
     /** Takes some milliseconds for 200,000 partitions. */
-    static Overview of(MetadataSnapshot snapshot, TopicSettings settings) {
+    static Overview of(MetadataSnapshot snapshot, HealthCriteria criteria, AddedReplicas added) {
         List<TopicMetadata> topics = new ArrayList<>(snapshot.topics());
         topics.sort(Comparator.comparing((TopicMetadata topic) -> Topic.isInternal(topic.name()))
                 .thenComparing(TopicMetadata::name));
         List<Row> troubled = new ArrayList<>();
+        Set<String> uncertainTopics = new HashSet<>();
         SortedMap<Integer, Load> loads = new TreeMap<>();
         snapshot.aliveBrokers().forEach(broker -> loads.put(broker.id(), Load.NONE));
         for (TopicMetadata topic : topics) {
-            rows(snapshot, settings, topic).forEach(row -> {
+            rows(snapshot, criteria, added, topic).forEach(row -> {
                 if (row.condition() != Condition.IN_SYNC) {
                     troubled.add(row);
+                }
+                if (row.isUncertain()) {
+                    uncertainTopics.add(topic.name());
                 }
                 PartitionMetadata state = row.state();
                 for (int id : state.replicas()) {
@@ -88,7 +114,8 @@ record Overview(
                             new Load(
                                     id == state.leader() && snapshot.isAlive(id) ? 1 : 0,
                                     id == state.replicas().getFirst() ? 1 : 0,
-                                    1),
+                                    1,
+                                    isOnline(snapshot, state, id) ? 0 : 1),
                             Load::sum);
                 }
             });
@@ -96,11 +123,21 @@ record Overview(
         // It keeps the order of topics among equals.
         troubled.sort(Comparator.comparing(Row::condition));
         int leaderless = count(troubled, Condition.LEADERLESS);
-        OptionalInt belowMinIsr = troubled.stream().anyMatch(Row::isUncertain)
-                ? OptionalInt.empty()
-                : OptionalInt.of(count(troubled, Condition.BELOW_MIN_ISR));
+        OptionalInt belowMinIsr = uncertainTopics.isEmpty()
+                ? OptionalInt.of(count(troubled, Condition.BELOW_MIN_ISR))
+                : OptionalInt.empty();
         return new Overview(
-                snapshot, settings, topics, troubled, leaderless, belowMinIsr, troubled.size() - leaderless, loads);
+                snapshot,
+                criteria,
+                added,
+                topics,
+                troubled,
+                leaderless,
+                belowMinIsr,
+                troubled.size() - leaderless,
+                count(troubled, Condition.COPYING),
+                uncertainTopics,
+                loads);
     }
 
     private static int count(List<Row> rows, Condition condition) {
@@ -114,30 +151,54 @@ record Overview(
 
     /** The partitions of a topic, in the order of their numbers. */
     Stream<Row> rows(TopicMetadata topic) {
-        return rows(snapshot, settings, topic);
+        return rows(snapshot, criteria, added, topic);
     }
 
-    private static Stream<Row> rows(MetadataSnapshot snapshot, TopicSettings settings, TopicMetadata topic) {
-        OptionalInt setting = settings.minIsr(topic.name());
+    private static Stream<Row> rows(
+            MetadataSnapshot snapshot, HealthCriteria criteria, AddedReplicas added, TopicMetadata topic) {
+        OptionalInt setting = criteria.settings().minIsr(topic.name());
         return topic.partitions().map(state -> {
-            OptionalInt minIsr = setting.isEmpty()
+            boolean isUncapped = criteria.withUncappedMinIsr().contains(state.leader());
+            OptionalInt minIsr = setting.isEmpty() || isUncapped
                     ? setting
                     : OptionalInt.of(
                             Math.min(setting.getAsInt(), state.replicas().size()));
             List<Integer> inSync = snapshot.aliveIsr(state);
-            return new Row(topic.name(), state, inSync, condition(snapshot, state, inSync.size(), minIsr), minIsr);
+            TopicPartition partition = new TopicPartition(topic.name(), state.partition());
+            Condition condition = condition(
+                    snapshot,
+                    state,
+                    inSync,
+                    minIsr,
+                    id -> added.contains(partition, id) || criteria.listed().contains(partition, id));
+            boolean dependsOnMinIsr =
+                    condition != Condition.LEADERLESS && (isUncapped || condition != Condition.IN_SYNC);
+            return new Row(topic.name(), state, inSync, condition, minIsr, dependsOnMinIsr && minIsr.isEmpty());
         });
     }
 
     private static Condition condition(
-            MetadataSnapshot snapshot, PartitionMetadata state, int inSync, OptionalInt minIsr) {
+            MetadataSnapshot snapshot,
+            PartitionMetadata state,
+            List<Integer> inSync,
+            OptionalInt minIsr,
+            IntPredicate isAdded) {
         if (!snapshot.isAlive(state.leader())) {
             return Condition.LEADERLESS;
         }
-        if (inSync < minIsr.orElse(0)) {
+        if (inSync.size() < minIsr.orElse(0)) {
             return Condition.BELOW_MIN_ISR;
         }
-        return inSync < state.replicas().size() ? Condition.UNDER_REPLICATED : Condition.IN_SYNC;
+        if (inSync.size() >= state.replicas().size()) {
+            return Condition.IN_SYNC;
+        }
+        boolean lacksOnlyCopies = state.replicas().stream()
+                .allMatch(id -> inSync.contains(id) || (isOnline(snapshot, state, id) && isAdded.test(id)));
+        return lacksOnlyCopies ? Condition.COPYING : Condition.UNDER_REPLICATED;
+    }
+
+    private static boolean isOnline(MetadataSnapshot snapshot, PartitionMetadata state, int brokerId) {
+        return snapshot.isAlive(brokerId) && !state.offlineReplicas().contains(brokerId);
     }
 
     /** A part of a list, and how long all of it is. */

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Writes the running reassignments, with rates that it derives from successive readings. Any thread. */
@@ -40,6 +41,13 @@ final class ReassignmentsJson {
 
     CompletableFuture<Optional<List<Move>>> read() {
         return latest.read();
+    }
+
+    /** The added replicas of the last reading, unless that is too old. */
+    AddedReplicas added() {
+        return AddedReplicas.of(latest.recent().orElse(List.of()).stream()
+                .map(Move::reassignment)
+                .toList());
     }
 
     private List<Move> withRates(List<Reassignment> running, long nowMs) {
@@ -107,11 +115,20 @@ final class ReassignmentsJson {
         json.writeEndObject();
     }
 
+    /** A reassignment ends only when its whole target is in sync, including the replicas that it keeps. */
     private static Optional<String> obstacle(Reassignment each, MetadataSnapshot now) {
-        return each.adding().stream()
+        PartitionMetadata state = now.partition(partition(each)).orElseThrow();
+        List<Integer> target = Stream.concat(each.adding().stream(), state.replicas().stream())
+                .filter(id -> !each.removing().contains(id))
+                .toList();
+        return target.stream()
                 .filter(id -> !now.isAlive(id))
                 .map(id -> "broker " + id + " is down")
                 .findFirst()
+                .or(() -> target.stream()
+                        .filter(state.offlineReplicas()::contains)
+                        .map(id -> "the log directory on broker " + id + " has failed")
+                        .findFirst())
                 .or(() -> each.unmeasured().stream()
                         .map(id -> "broker " + id + " has not reported the size of its replica")
                         .findFirst());

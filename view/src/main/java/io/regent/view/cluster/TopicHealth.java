@@ -19,7 +19,8 @@ record TopicHealth(
         Overview.Condition condition,
         int leaderless,
         OptionalLong belowMinIsr,
-        int underReplicated) {
+        int underReplicated,
+        int copying) {
 
     /** The topics of users first, and among them the worst first, then by name. */
     static List<TopicHealth> matching(Overview overview, ClusterQuery query) {
@@ -28,25 +29,25 @@ record TopicHealth(
         return overview.topics().stream()
                 .filter(topic -> topic.name().contains(query.filter())
                         && (!query.troubled() || troubled.containsKey(topic.name())))
-                .map(topic -> of(topic, troubled.getOrDefault(topic.name(), List.of())))
+                .map(topic -> of(overview, topic, troubled.getOrDefault(topic.name(), List.of())))
                 .sorted(Comparator.comparing(TopicHealth::isInternal).thenComparing(TopicHealth::condition))
                 .toList();
     }
 
     /** @param rows at least its unhealthy partitions */
-    static TopicHealth of(TopicMetadata topic, List<Overview.Row> rows) {
+    static TopicHealth of(Overview overview, TopicMetadata topic, List<Overview.Row> rows) {
         Overview.Condition worst = Overview.Condition.IN_SYNC;
         int leaderless = 0;
         int belowMinIsr = 0;
         int underReplicated = 0;
-        boolean uncertain = false;
+        int copying = 0;
         for (Overview.Row row : rows) {
             worst = Comparators.min(worst, row.condition());
-            uncertain |= row.isUncertain();
             switch (row.condition()) {
                 case LEADERLESS -> leaderless++;
                 case BELOW_MIN_ISR -> belowMinIsr++;
                 case UNDER_REPLICATED -> underReplicated++;
+                case COPYING -> copying++;
                 case IN_SYNC -> {}
             }
         }
@@ -54,8 +55,9 @@ record TopicHealth(
                 topic,
                 worst,
                 leaderless,
-                uncertain ? OptionalLong.empty() : OptionalLong.of(belowMinIsr),
-                belowMinIsr + underReplicated);
+                overview.uncertainTopics().contains(topic.name()) ? OptionalLong.empty() : OptionalLong.of(belowMinIsr),
+                belowMinIsr + underReplicated + copying,
+                copying);
     }
 
     boolean isInternal() {

@@ -41,8 +41,8 @@ public final class TopicsJson {
         return broker.brokers().getsAnnouncements()
                 ? Optional.of(announced.get()).filter(Overview::isKnown)
                 : readings.layout()
-                        .map(layout -> Overview.of(
-                                layout.snapshot(), broker.topicSettings().get()));
+                        .map(layout ->
+                                Overview.of(layout.snapshot(), announced.get().criteria(), AddedReplicas.NONE));
     }
 
     private boolean hasAllTopics() {
@@ -76,7 +76,7 @@ public final class TopicsJson {
                 .toList();
         try (JsonGenerator json = JSON.createGenerator(out)) {
             Logs.OfTopic logs = start(json).of(topic.get());
-            row(json, TopicHealth.of(topic.get(), rows), logs);
+            row(json, TopicHealth.of(overview.get(), topic.get(), rows), logs);
             JsonFields.objects(
                     json,
                     "settings",
@@ -138,6 +138,7 @@ public final class TopicsJson {
         json.writeNumberField("leaderless", health.leaderless());
         JsonFields.number(json, "belowMinIsr", health.belowMinIsr());
         json.writeNumberField("underReplicated", health.underReplicated());
+        json.writeNumberField("copying", health.copying());
         JsonFields.number(json, "bytes", logs.bytes());
         JsonFields.number(json, "bytesOnDisk", logs.bytesOnDisk());
         JsonFields.number(json, "records", logs.records());

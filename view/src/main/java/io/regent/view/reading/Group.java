@@ -16,8 +16,14 @@ public record Group(String id, int coordinator, Optional<Details> details) {
      * @param state in Kafka's words, such as Stable or Empty
      * @param positions the partitions that have a committed offset or a member, by topic and number
      * @param lag see {@link Group#lagOf}
+     * @param uncommittedPartitions how many partitions of its topics have no committed offset, and so are missing in the lag
      */
-    public record Details(String state, List<Member> members, List<Position> positions, OptionalLong lag) {}
+    public record Details(
+            String state,
+            List<Member> members,
+            List<Position> positions,
+            OptionalLong lag,
+            long uncommittedPartitions) {}
 
     /** @param assignment empty if it is not in the consumers' format, as with Kafka Connect */
     public record Member(String id, String clientId, String host, Optional<List<TopicPartition>> assignment) {}

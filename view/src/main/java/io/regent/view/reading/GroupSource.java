@@ -146,7 +146,26 @@ final class GroupSource implements Reading.Source<Groups> {
                         Optional.ofNullable(readers.get(partition))))
                 .sorted(BY_NAME)
                 .toList();
-        return new Group.Details(state.name(), state.members(), positions, Group.lagOf(positions));
+        return new Group.Details(
+                state.name(),
+                state.members(),
+                positions,
+                Group.lagOf(positions),
+                uncommittedPartitions(now, positions));
+    }
+
+    /** Counted from the topics, since a group without members has no position in a partition that it has never read. */
+    private static long uncommittedPartitions(MetadataSnapshot now, List<Group.Position> positions) {
+        long all = positions.stream()
+                .map(Group.Position::topic)
+                .distinct()
+                .flatMap(topic -> now.topic(topic).stream())
+                .mapToLong(TopicMetadata::partitionCount)
+                .sum();
+        return all
+                - positions.stream()
+                        .filter(position -> position.committed().isPresent())
+                        .count();
     }
 
     @Override

@@ -22,4 +22,14 @@ public record Groups(List<Group> all, List<String> problems) {
                         all.stream().mapToLong(group -> group.lag().orElse(0)).sum())
                 : OptionalLong.empty();
     }
+
+    /** How many partitions the lag leaves out, summed over the groups; empty if something is missing. */
+    public OptionalLong uncommittedPartitions() {
+        return isComplete()
+                ? OptionalLong.of(all.stream()
+                        .flatMap(group -> group.details().stream())
+                        .mapToLong(Group.Details::uncommittedPartitions)
+                        .sum())
+                : OptionalLong.empty();
+    }
 }

@@ -3,16 +3,23 @@ package io.regent.view.cluster;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.BrokerInsight.Reassignment;
 import io.regent.view.FakeCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.junit.jupiter.api.Test;
 
 class ClusterHistoryTest {
     private final FakeCluster cluster = new FakeCluster();
-    private final ClusterHistory history =
-            new ClusterHistory(cluster.metadata.current(), () -> cluster.settings, cluster::suspected, () -> 0);
+    private final ClusterHistory history = new ClusterHistory(
+            cluster.metadata.current(),
+            () -> new HealthCriteria(
+                    cluster.settings, cluster.withUncappedMinIsr, AddedReplicas.of(cluster.reassignments)),
+            cluster::suspected,
+            () -> 0);
 
     private void announce(long atMs, List<Integer> live, UpdateMetadataPartitionState... states) {
         cluster.announce(live, List.of(states));
@@ -44,5 +51,48 @@ class ClusterHistoryTest {
         history.add(1, cluster.metadata.current());
 
         assertThat(history.changes(Integer.MAX_VALUE)).hasSize(ClusterHistory.KEPT_CHANGES);
+    }
+
+    private Overview.Condition conditionAfter(List<Integer> live, List<Integer> isr, List<Integer> replicas) {
+        announce(1, live, state("orders", 0, 1, isr, replicas));
+        return history.overview().page("", false, 0, 1).rows().getFirst().condition();
+    }
+
+    @Test
+    void anAddedReplicaIsNoFaultUntilItHasBeenInSync() {
+        List<Integer> both = List.of(1, 2);
+        assertThat(conditionAfter(both, List.of(1), List.of(1))).isEqualTo(Overview.Condition.IN_SYNC);
+        assertThat(conditionAfter(both, List.of(1), both)).isEqualTo(Overview.Condition.COPYING);
+        assertThat(conditionAfter(both, both, both)).isEqualTo(Overview.Condition.IN_SYNC);
+        assertThat(conditionAfter(both, List.of(1), both)).isEqualTo(Overview.Condition.UNDER_REPLICATED);
+    }
+
+    @Test
+    void aCopyHidesNeitherADeadTargetNorALaggingOldReplicaNorRefusedWrites() {
+        List<Integer> all = List.of(1, 2, 3);
+        List<Integer> old = List.of(1, 2);
+        cluster.reassignments = List.of(new Reassignment("orders", 0, List.of(3), List.of(), 0, 1, List.of()));
+        assertThat(conditionAfter(all, old, all)).isEqualTo(Overview.Condition.COPYING);
+
+        assertThat(conditionAfter(old, old, all)).isEqualTo(Overview.Condition.UNDER_REPLICATED);
+        assertThat(conditionAfter(all, List.of(1), all)).isEqualTo(Overview.Condition.UNDER_REPLICATED);
+        cluster.configure("orders", Map.of("min.insync.replicas", "3"));
+        assertThat(conditionAfter(all, old, all)).isEqualTo(Overview.Condition.BELOW_MIN_ISR);
+    }
+
+    @Test
+    void tooFewReplicasRefuseWritesOnlyUnderALeaderThatDoesNotCapTheMinimum() {
+        cluster.withUncappedMinIsr = Set.of(2);
+        announce(
+                1,
+                List.of(1, 2),
+                state("orders", 0, 1, List.of(1), List.of(1)),
+                state("orders", 1, 2, List.of(2), List.of(2)));
+        assertThat(history.overview().belowMinIsr()).isEmpty();
+
+        cluster.configure("orders", Map.of("min.insync.replicas", "2"));
+
+        assertThat(history.overview().belowMinIsr()).hasValue(1);
+        assertThat(history.overview().troubled().getFirst().state().leader()).isEqualTo(2);
     }
 }

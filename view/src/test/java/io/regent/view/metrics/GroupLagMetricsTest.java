@@ -20,7 +20,8 @@ class GroupLagMetricsTest {
                 .mapToObj(number ->
                         new Group.Position("orders", number, OptionalLong.of(1), OptionalLong.of(3), Optional.empty()))
                 .toList();
-        return new Group(id, 1, Optional.of(new Group.Details("Empty", List.of(), positions, Group.lagOf(positions))));
+        return new Group(
+                id, 1, Optional.of(new Group.Details("Empty", List.of(), positions, Group.lagOf(positions), 0)));
     }
 
     private static String text(Optional<List<Group>> groups) throws IOException {

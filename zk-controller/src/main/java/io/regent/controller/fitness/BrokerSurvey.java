@@ -30,6 +30,9 @@ public record BrokerSurvey(
     public static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
     public static final String MIGRATION = "zookeeper.metadata.migration.enable";
 
+    /** The version of Produce that came with Kafka 3.7, the first release that caps {@code min.insync.replicas} at the number of replicas. */
+    public static final int PRODUCE_VERSION_WITH_CAPPED_MIN_ISR = 10;
+
     /** Both ends are included. */
     public record VersionRange(int min, int max) {}
 
@@ -90,6 +93,11 @@ public record BrokerSurvey(
     /** Whether the broker is known to lack this version of the request, and all later ones. */
     public boolean lacks(ApiKeys key, int version) {
         return !apis.isEmpty() && (!apis.containsKey(key) || apis.get(key).max() < version);
+    }
+
+    /** Whether the broker is known to refuse {@code acks=all} for a partition with fewer replicas than {@code min.insync.replicas}. */
+    public boolean hasUncappedMinIsr() {
+        return lacks(ApiKeys.PRODUCE, PRODUCE_VERSION_WITH_CAPPED_MIN_ISR);
     }
 
     /** Empty if the setting is unknown, unset or blank. */

@@ -589,6 +589,7 @@ public final class ControllerLoop {
                 image,
                 activeTerm == null ? 0 : activeTerm.waitingEvents(),
                 fitness.findings(),
-                peers.suspected());
+                peers.suspected(),
+                fitness.withUncappedMinIsr());
     }
 }

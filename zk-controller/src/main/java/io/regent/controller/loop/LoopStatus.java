@@ -16,6 +16,7 @@ import java.util.Set;
  * @param waitingEvents how many events wait for a decision
  * @param findings what keeps this node from serving the brokers, or could not be checked; the most serious first
  * @param suspected the brokers that this node suspects, whether it is the controller or not
+ * @param withUncappedMinIsr the brokers that do not cap {@code min.insync.replicas} at the number of replicas
  */
 public record LoopStatus(
         boolean active,
@@ -24,14 +25,22 @@ public record LoopStatus(
         ClusterImage image,
         int waitingEvents,
         List<Finding> findings,
-        Set<Integer> suspected) {
+        Set<Integer> suspected,
+        Set<Integer> withUncappedMinIsr) {
 
     static final LoopStatus AT_START =
-            new LoopStatus(false, OptionalInt.empty(), 0, ClusterImage.EMPTY, 0, List.of(), Set.of());
+            new LoopStatus(false, OptionalInt.empty(), 0, ClusterImage.EMPTY, 0, List.of(), Set.of(), Set.of());
 
     /** Keeps the higher epoch, since an old observation may arrive late. */
     LoopStatus withEpoch(int epoch) {
         return new LoopStatus(
-                active, controllerId, Math.max(knownEpoch, epoch), image, waitingEvents, findings, suspected);
+                active,
+                controllerId,
+                Math.max(knownEpoch, epoch),
+                image,
+                waitingEvents,
+                findings,
+                suspected,
+                withUncappedMinIsr);
     }
 }

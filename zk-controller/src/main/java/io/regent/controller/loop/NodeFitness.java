@@ -9,6 +9,8 @@ import io.regent.metadata.Endpoint;
 import io.regent.metadata.ProtocolLevel;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,7 @@ final class NodeFitness {
 
     private List<Finding> findings = List.of();
     private Optional<Finding> disqualification = Optional.empty();
+    private Set<Integer> withUncappedMinIsr = Set.of();
     private boolean outdated;
     /** Whether the findings were made while most heartbeats failed. */
     private boolean missedMost;
@@ -96,6 +99,14 @@ final class NodeFitness {
         return findings;
     }
 
+    /** The brokers whose last survey {@linkplain BrokerSurvey#hasUncappedMinIsr says so}. */
+    Set<Integer> withUncappedMinIsr() {
+        if (outdated) {
+            judge();
+        }
+        return withUncappedMinIsr;
+    }
+
     /** Why other nodes should be the controller, as last judged. It costs nothing, so an election may ask. */
     Optional<String> disqualification() {
         return disqualification.map(Finding::message);
@@ -156,6 +167,11 @@ final class NodeFitness {
                 Fitness.of(node, brokers.stream().map(this::current).toList());
         found.stream().filter(this::isNew).forEach(this::log);
         findings = found;
+        withUncappedMinIsr = brokers.stream()
+                .flatMap(broker -> surveys.last(broker).stream())
+                .filter(BrokerSurvey::hasUncappedMinIsr)
+                .map(BrokerSurvey::id)
+                .collect(Collectors.toUnmodifiableSet());
         outdated = false;
         disqualification = Fitness.disqualification(settings.nodeId(), found, brokers.size());
         if (disqualification.isEmpty()) {

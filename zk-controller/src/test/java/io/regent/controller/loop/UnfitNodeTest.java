@@ -21,6 +21,7 @@ import io.regent.metadata.Endpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.junit.jupiter.api.Test;
@@ -431,5 +433,23 @@ class UnfitNodeTest extends LoopFixture {
         found.put(2, GivenSurveys::kafka28);
         join(Candidacy.NEVER);
         assertThat(findings()).containsExactly("too-old-for-broker-role");
+    }
+
+    @Test
+    void evenAPlainBrokerKnowsWhichOfKafkasBrokersDoNotCapTheMinimumIsr() {
+        Map.of(1, 11, 2, 9, 3, 10)
+                .forEach((id, produceVersion) -> found.put(
+                        id,
+                        broker -> new BrokerSurvey(
+                                broker,
+                                Optional.empty(),
+                                Map.of(ApiKeys.PRODUCE, new BrokerSurvey.VersionRange(0, produceVersion)),
+                                BrokerSurvey.Permission.ALLOWED,
+                                Map.of())));
+        join(Candidacy.NEVER);
+        assertThat(loop.status().withUncappedMinIsr()).containsExactly(2);
+
+        registered(broker(1), broker(3));
+        assertThat(loop.status().withUncappedMinIsr()).isEmpty();
     }
 }

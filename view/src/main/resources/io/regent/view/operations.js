@@ -56,9 +56,11 @@ function foreignRates(rates) {
   });
 }
 
-function wayOut({ state, awaited }, healing) {
+function wayOut({ state, awaited, moves, limitBytesPerSecond }, healing) {
   return ['No move advances. Remove the obstacle, replace the plan with “regent replicas plan” and “apply”, or end it with ',
     state === 'cancelling' ? ['“regent replicas cancel ', name('--force”.')] : '“regent replicas cancel”.',
+    limitBytesPerSecond !== null && moves.running > 0 && awaited.length === 0
+      && [' If copies do not gain on their leaders, raise the limit with “regent replicas resume ', name('--rate”.')],
     healing?.enabled && awaited.length > 0 && ' Healing takes the plan over when a dead broker is due.'];
 }
 
@@ -67,8 +69,10 @@ function planFacts(plan, isCurrent) {
   const { total, done, running, pending, skipped } = plan.moves;
   const moves = [`${number(done)} of ${count(total, 'move')} done`, running > 0 && `${number(running)} running`,
     pending > 0 && `${number(pending)} ${hasEnded(plan) ? 'not made' : 'waiting'}`, skipped > 0 && `${number(skipped)} skipped`];
+  // Until it has measured a rate, the controller estimates with the plan's own limit.
+  const isMisjudged = plan.bytesPerSecond === 0 && plan.lowerRates?.length > 0;
   return hasEnded(plan) ? moves : [...moves, isCurrent && plan.state !== 'waiting-for-controller' && `${byteRate(plan.bytesPerSecond)} in total`,
-    limit(plan), isCurrent && timeLeft(plan.secondsLeft)];
+    limit(plan), isCurrent && !isMisjudged && timeLeft(plan.secondsLeft)];
 }
 
 export function showPlan({ plan, healing, zookeeper }) {

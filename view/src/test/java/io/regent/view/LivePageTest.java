@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 import org.openqa.selenium.JavascriptException;
@@ -510,6 +511,7 @@ class LivePageTest {
     }
 
     @Test
+    @Tag("thorough")
     void eachViewShowsItsOwnSectionsAndTheBackButtonReturns() {
         openShop();
         browser.open(endpoint.url(), 400, 900);
@@ -528,6 +530,7 @@ class LivePageTest {
     }
 
     @Test
+    @Tag("thorough")
     void anAddedReplicaRaisesNoAlarmUntilItsDirectoryFails() {
         openShop();
         List<Integer> all = List.of(1, 2, 3, 4);
@@ -547,6 +550,7 @@ class LivePageTest {
     }
 
     @Test
+    @Tag("thorough")
     void anOldKafkaThatRefusesWritesIsNotCalledHealthy() {
         cluster.withUncappedMinIsr = Set.of(2);
         cluster.configure("single", Map.of("min.insync.replicas", "2"));
@@ -559,6 +563,7 @@ class LivePageTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStuckPlanIsAnAlarmWithAWayOutAndTheDeadBrokerComesFirst() {
         cluster.announce(List.of(1, 3), orders(1, 3));
         cluster.operations = Optional.of(SampleOperations.stuck());
@@ -572,6 +577,7 @@ class LivePageTest {
     }
 
     @Test
+    @Tag("thorough")
     void lowerRatesOfOtherClientsAreShownWithWhereTheyAreSet() {
         cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.lowerRates = List.of(

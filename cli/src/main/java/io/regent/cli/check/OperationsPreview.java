@@ -88,7 +88,8 @@ record OperationsPreview(List<Move> unsettled, boolean heals) {
                 "takeover-maintenance",
                 Level.WARNING,
                 image.marks().maintenance().keySet(),
-                "A takeover would move leaders, such as that of " + partition + ", away from the brokers in maintenance: "
+                "A takeover would move leaders, such as that of " + partition
+                        + ", away from the brokers in maintenance: "
                         + Findings.some(image.marks().maintenance().keySet()) + ".",
                 "If the maintenance is over, end it with \"regent maintenance leave\"."));
     }
@@ -104,8 +105,8 @@ record OperationsPreview(List<Move> unsettled, boolean heals) {
                 "takeover-healing",
                 Level.WARNING,
                 RegentConfigs.HEALING_ENABLE_CONFIG,
-                "After a takeover and its delay, healing may replace the replicas of the brokers that are down: " + Findings.some(dead)
-                        + ".",
+                "After a takeover and its delay, healing may replace the replicas of the brokers that are down: "
+                        + Findings.some(dead) + ".",
                 "Start the brokers that are down, or disable healing on this node."));
     }
 }

@@ -307,6 +307,7 @@ class CheckTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStoredPlanThatWouldStartIsAWarningUntilItIsPausedOrCancelled() throws Exception {
         cluster.createRoots();
         cluster.register(BrokerZnode.PARENT, 1, Optional.empty());
@@ -329,6 +330,7 @@ class CheckTest {
     }
 
     @Test
+    @Tag("thorough")
     void maintenanceAndHealingThatATakeoverWouldBeginAreWarnings() throws Exception {
         cluster.createRoots();
         cluster.register(BrokerZnode.PARENT, 1, Optional.empty());

@@ -14,19 +14,23 @@ import java.util.stream.Stream;
 public record ForeignRate(OptionalInt brokerId, long bytesPerSecond) {
 
     /**
-     * The lower of the two rates in a broker's configuration, if it is below the limit.
+     * The lower of the two rates that others have set for a broker, in its own configuration or else by default, if it is below the limit.
      *
-     * @param owned the controller's own throttles in that configuration, by key
+     * @param owned the controller's own throttles in the broker's configuration, by key
      */
     public static Optional<ForeignRate> below(
-            long limit, OptionalInt brokerId, Map<String, String> config, Map<String, Throttle> owned) {
+            long limit,
+            int brokerId,
+            Map<String, String> config,
+            Map<String, String> defaults,
+            Map<String, Throttle> owned) {
         return Stream.of(Throttle.LEADER_RATE, Throttle.FOLLOWER_RATE)
-                .flatMap(key ->
-                        Throttle.foreignRate(Optional.ofNullable(config.get(key)), Optional.ofNullable(owned.get(key)))
-                                .stream())
-                .map(Throttle::rate)
-                .filter(rate -> rate < limit)
-                .min(Comparator.naturalOrder())
-                .map(rate -> new ForeignRate(brokerId, rate));
+                .map(key -> Throttle.foreignRate(
+                                Optional.ofNullable(config.get(key)), Optional.ofNullable(owned.get(key)))
+                        .map(rate -> new ForeignRate(OptionalInt.of(brokerId), Throttle.rate(rate)))
+                        .orElseGet(() ->
+                                new ForeignRate(OptionalInt.empty(), Throttle.rate(defaults.getOrDefault(key, "")))))
+                .filter(rate -> rate.bytesPerSecond() < limit)
+                .min(Comparator.comparingLong(ForeignRate::bytesPerSecond));
     }
 }

@@ -52,12 +52,16 @@ public record Throttle(String value, Optional<String> replaced) {
             Optional<String> wanted) {
         Optional<String> foreign = foreignRate(configured, owned);
         if (wanted.isEmpty()
-                || foreign.or(() -> byDefault)
-                        .filter(rate -> rate(rate) <= rate(wanted.get()))
-                        .isPresent()) {
+                || foreign.filter(rate -> rate(rate) <= rate(wanted.get())).isPresent()) {
             return new Change(foreign, Optional.empty());
         }
-        return new Change(wanted, Optional.of(new Throttle(wanted.get(), foreign)));
+        // A lower default is copied to the broker, because older versions of Kafka ignore it and would not be throttled
+        // at all.
+        String value = byDefault
+                .filter(rate -> foreign.isEmpty() && rate(rate) < rate(wanted.get()))
+                .map(String::trim)
+                .orElse(wanted.get());
+        return new Change(Optional.of(value), Optional.of(new Throttle(value, foreign)));
     }
 
     /** The rate that another client has set, also if the controller's has replaced it. */

@@ -3,7 +3,9 @@ package io.regent.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -65,6 +67,33 @@ class ThrottleTest {
                         throttle(owned, null),
                         Optional.ofNullable(wanted)))
                 .isEqualTo(new Throttle.Change(Optional.ofNullable(after), throttle(ownedAfter, null)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+        a lower default is copied to the broker | 50  |     |    | 50  | 50
+        the copy follows the default            | 70  | 50  | 50 | 70  | 70
+        a higher default has no effect          | 900 |     |    | 100 |
+        nor has one that the broker overrides   | 50  | 900 |    | 100 |
+        """)
+    void aDefaultRateIsAppliedAndNamedOnlyWhereItIsInForce(
+            String name, String byDefault, String configured, String owned, String after, Long named) {
+        String key = Throttle.LEADER_RATE;
+        Throttle.Change change = Throttle.change(
+                key,
+                Optional.ofNullable(configured),
+                Optional.of(byDefault),
+                throttle(owned, null),
+                Optional.of("100"));
+
+        assertThat(change.configured()).hasValue(after);
+        assertThat(ForeignRate.below(
+                        100,
+                        1,
+                        Map.of(key, after),
+                        Map.of(key, byDefault),
+                        Map.of(key, change.owned().orElseThrow())))
+                .isEqualTo(Optional.ofNullable(named).map(rate -> new ForeignRate(OptionalInt.empty(), rate)));
     }
 
     private static Optional<Throttle> throttle(String value, String replaced) {

@@ -161,6 +161,12 @@ public record PlanReport(
         head.continues().ifPresent(id -> lines.add("It has taken over the remaining moves of plan " + id + "."));
         if (isStuck(stored)) {
             lines.add("No move advances. Remove the obstacles below, apply a new plan in its place, or cancel it.");
+            if (head.bytesPerSecond().isPresent()
+                    && status.runningCount() > 0
+                    && status.awaited().isEmpty()) {
+                lines.add(
+                        "If copies do not gain on their leaders, raise the limit with \"regent replicas resume --rate\".");
+            }
         }
         head.accepted().forEach(risk -> lines.add("Accepted:  " + risk.consequence()));
         blocked().ifPresent(lines::add);
@@ -195,13 +201,13 @@ public record PlanReport(
         return isStuck(stored) && head.command() == PlanHead.Command.RUN ? "stuck" : word(phase(head));
     }
 
-    private static String healing(int id, HealingReport.DeadBroker broker) {
+    private String healing(int id, HealingReport.DeadBroker broker) {
         return "Healing: "
                 + (broker.isDirectory()
                         ? "a log directory of broker " + id + " has failed"
                         : "broker " + id + " is dead")
                 + ", with " + Units.count(broker.replicas(), "replica") + "; "
-                + broker.verdict().reason() + ".";
+                + (healing.enabled() ? broker.verdict() : HealingReport.Verdict.DISABLED).reason() + ".";
     }
 
     private static void section(List<String> lines, String heading, List<String> entries) {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -92,7 +93,7 @@ class StuckPlansTest {
                         .asLong())
                 .isEqualTo(500);
         assertThat(cluster.operated().znodes().throttlesOfOpenPlan().get().get("/config/brokers/1"))
-                .containsOnlyKeys(Throttle.FOLLOWER_RATE);
+                .containsEntry(Throttle.LEADER_RATE, new Throttle("500", Optional.empty()));
 
         cluster.run("replicas cancel").exitsWith(0);
         setDefaultRate(AlterConfigOp.OpType.DELETE);

@@ -1,6 +1,6 @@
 package io.regent.controller.zk.registry;
 
-import com.google.common.primitives.Ints;
+import com.google.common.collect.Streams;
 import io.regent.controller.zk.client.Calls;
 import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.client.ZkSettings;
@@ -8,39 +8,63 @@ import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.Throttle;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigZnode;
+import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.ThrottlesZnode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds the replication rates that other clients have set in {@code /config/brokers}. Session's thread only. */
 final class ForeignRates {
-    private static final String PARENT = ConfigZnode.EntityType.BROKERS.parent();
-
     private ForeignRates() {}
 
-    /** Those below the limit, the lowest first. */
+    /** Those below the limit that apply to a live broker, the lowest first. The configuration of a retired broker stays in ZooKeeper. */
     static CompletableFuture<List<ForeignRate>> read(ZkHandle handle, long limit) {
-        return handle.children(PARENT)
-                .thenCompose(names -> Calls.pipeline(
-                        names.stream().sorted().toList(),
-                        ZkSettings.DEFAULT_MAX_IN_FLIGHT,
-                        name -> handle.read(PARENT + "/" + name)))
-                .thenCombine(
-                        handle.read(ThrottlesZnode.PATH).thenApply(ForeignRates::owned),
-                        (configs, owned) -> configs.stream()
-                                .flatMap(Optional::stream)
-                                .flatMap(config ->
-                                        below(limit, config, owned.getOrDefault(config.path(), new TreeMap<>()))
-                                                .stream())
-                                .sorted(Comparator.comparingLong(ForeignRate::bytesPerSecond))
-                                .toList());
+        return handle.children(BrokerZnode.PARENT)
+                .thenCompose(live -> read(
+                        handle,
+                        limit,
+                        RegentNodeZnodes.ids(live).stream().sorted().toList()));
+    }
+
+    private static CompletableFuture<List<ForeignRate>> read(ZkHandle handle, long limit, List<Integer> ids) {
+        // The record is read last, or a rate that the controller sets meanwhile would look like another client's.
+        return Calls.pipeline(ids, ZkSettings.DEFAULT_MAX_IN_FLIGHT, id -> handle.read(path(id.toString())))
+                .thenCompose(configs -> handle.read(path(ConfigZnode.DEFAULT_ENTITY))
+                        .thenCombine(
+                                handle.read(ThrottlesZnode.PATH),
+                                (defaults, record) -> below(limit, ids, configs, config(defaults), owned(record))));
+    }
+
+    private static List<ForeignRate> below(
+            long limit,
+            List<Integer> ids,
+            List<Optional<Znode>> configs,
+            Map<String, String> defaults,
+            Map<String, SortedMap<String, Throttle>> owned) {
+        return Streams.zip(
+                        ids.stream(),
+                        configs.stream(),
+                        (id, znode) -> ForeignRate.below(
+                                limit,
+                                id,
+                                config(znode),
+                                defaults,
+                                owned.getOrDefault(path(id.toString()), new TreeMap<>())))
+                .flatMap(Optional::stream)
+                .distinct()
+                .sorted(Comparator.comparingLong(ForeignRate::bytesPerSecond))
+                .toList();
+    }
+
+    private static String path(String entity) {
+        return ConfigZnode.path(ConfigZnode.EntityType.BROKERS, entity);
     }
 
     private static SortedMap<String, SortedMap<String, Throttle>> owned(Optional<Znode> record) {
@@ -54,17 +78,14 @@ final class ForeignRates {
         }
     }
 
-    private static Optional<ForeignRate> below(long limit, Znode config, Map<String, Throttle> owned) {
-        Integer id = Ints.tryParse(config.path().substring(PARENT.length() + 1));
+    private static Map<String, String> config(Optional<Znode> znode) {
         try {
-            return ForeignRate.below(
-                    limit,
-                    id == null ? OptionalInt.empty() : OptionalInt.of(id),
-                    ConfigZnode.decode(config.path(), config.data()),
-                    owned);
+            return znode.isEmpty()
+                    ? Map.of()
+                    : ConfigZnode.decode(znode.get().path(), znode.get().data());
         } catch (BadZnodeException e) {
             // The broker cannot read it either, so it limits nothing.
-            return Optional.empty();
+            return Map.of();
         }
     }
 }

@@ -21,6 +21,7 @@
     <module>test-support</module>
     <module>metadata-model</module>
     <module>zk-controller</module>
+    <module>kafka4</module>
     <module>broker</module>
     <module>testkit</module>
     <module>view</module>
@@ -131,6 +132,11 @@
       <dependency>
         <groupId>io.regent</groupId>
         <artifactId>zk-controller</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>kafka4</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -16,6 +16,10 @@
       <artifactId>zk-controller</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>kafka4</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server</artifactId>
     </dependency>

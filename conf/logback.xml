@@ -66,6 +66,7 @@
   <logger name="org.apache.curator.framework.imps" level="OFF"/>
   <logger name="org.apache.kafka.clients" level="${regent.log.level.libraries:-WARN}"/>
   <logger name="org.apache.kafka.common" level="${regent.log.level.libraries:-WARN}"/>
+  <logger name="io.regent.kafka4.common" level="${regent.log.level.libraries:-WARN}"/>
   <!-- Logs a line for each partition of __consumer_offsets, even if there is nothing to unload. -->
   <logger name="org.apache.kafka.coordinator.group.runtime" level="${regent.log.level.libraries:-WARN}"/>
   <logger name="io.netty" level="${regent.log.level.libraries:-WARN}"/>

@@ -32,6 +32,7 @@ import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PluginClasses;
+import io.regent.broker.group.GroupContext;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.ReplicaOffsetsTopic;
 import io.regent.broker.lifecycle.Faults;
@@ -200,7 +201,9 @@ final class BrokerAssembly {
                         self, controller, channel, sensors, coordinating, operations, zooKeeper, configuration));
         ReplicaManager replicas = startReplicas(self, controller, storage, configuration, sensors);
         RemoteCluster remote = remoteCluster(self, channel, configuration);
-        Coordinators coordinators = startCoordinators(self, initial, replicas, remote, sensors);
+        UnannouncedTopics unannounced = new UnannouncedTopics(metadata, initial.topics());
+        Coordinators coordinators = startCoordinators(
+                self, initial, replicas, remote, sensors, new GroupContext(metadata, unannounced, authorizer));
         coordinating.complete(coordinators);
 
         BrokerApis apis = new BrokerApis(
@@ -212,7 +215,7 @@ final class BrokerAssembly {
                         coordinators.groups(),
                         coordinators.transactions(),
                         metadata,
-                        new UnannouncedTopics(metadata, initial.topics()),
+                        unannounced,
                         authorizer,
                         tokens),
                 controller,
@@ -519,13 +522,19 @@ final class BrokerAssembly {
     }
 
     private Coordinators startCoordinators(
-            Member self, InitialState initial, ReplicaManager replicas, RemoteCluster remote, Metrics sensors) {
+            Member self,
+            InitialState initial,
+            ReplicaManager replicas,
+            RemoteCluster remote,
+            Metrics sensors,
+            GroupContext context) {
         LocalGroupCoordinator groups = new LocalGroupCoordinator(
                 self.id(),
                 config,
                 new ReplicaOffsetsTopic(replicas.partitions(), replicas.appends()),
                 sensors,
-                KafkaYammerMetrics.defaultRegistry());
+                KafkaYammerMetrics.defaultRegistry(),
+                context);
         parts.push("group coordinator", groups);
         // Kafka's classes start the threads of the coordinator's events and of its timer.
         EssentialThreads.current().watchStarted("group-coordinator-", () -> true);

@@ -94,4 +94,12 @@ class LayersTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");
+
+    @ArchTest
+    static final ArchRule ONLY_THE_GROUPS_KNOW_KAFKA_4 = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.regent.broker.group")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.regent.kafka4..");
 }

@@ -1,21 +1,23 @@
 package io.regent.broker.group;
 
+import io.regent.kafka4.common.Uuid;
+import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData;
+import io.regent.kafka4.common.message.OffsetDeleteResponseData;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard.DeletedTopic;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
-import org.apache.kafka.common.message.OffsetDeleteRequestData;
-import org.apache.kafka.common.message.OffsetDeleteResponseData;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestContext;
-import org.apache.kafka.coordinator.group.CoordinatorRecord;
-import org.apache.kafka.coordinator.group.CoordinatorRecordHelpers;
-import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
-import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
-import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorResult;
 
 /**
  * Decides which tombstones a deletion writes. The shard sees a commit only when it is replicated, so its tombstones are
@@ -27,8 +29,14 @@ final class GroupDeletions {
     private final GroupCoordinatorShard groups;
     private final OffsetWriters unreplicated;
     private final OpenTransactions transactions;
+    private final GroupMemory memory;
 
-    GroupDeletions(GroupCoordinatorShard groups, OffsetWriters unreplicated, OpenTransactions transactions) {
+    GroupDeletions(
+            GroupCoordinatorShard groups,
+            OffsetWriters unreplicated,
+            OpenTransactions transactions,
+            GroupMemory memory) {
+        this.memory = memory;
         this.groups = groups;
         this.unreplicated = unreplicated;
         this.transactions = transactions;
@@ -40,10 +48,13 @@ final class GroupDeletions {
     }
 
     private boolean isBeingWritten(CoordinatorRecord tombstone) {
-        return switch (tombstone.key().message()) {
+        return switch (tombstone.key()) {
             case OffsetCommitKey offset -> unreplicated.contains(offset);
             case GroupMetadataKey group -> isBeingWritten(group.group());
-            default -> false;
+            default ->
+                GroupRecords.modernGroupOf(tombstone)
+                        .filter(this::isBeingWritten)
+                        .isPresent();
         };
     }
 
@@ -56,18 +67,18 @@ final class GroupDeletions {
         OffsetFetchRequestGroup all =
                 new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
         return isBeingWritten(group)
-                || !groups.fetchAllOffsets(all, GroupPartition.LATEST).topics().isEmpty();
+                || !groups.fetchOffsets(all, GroupPartition.LATEST).topics().isEmpty();
     }
 
-    /** A group without members ends with its last offset. */
+    /** A classic group without members ends with its last offset. */
     List<CoordinatorRecord> ofUnused(String group) {
-        return hasOffsets(group)
+        return memory.isModern(group) || hasOffsets(group)
                 ? List.of()
                 : groups.deleteGroups(null, List.of(group)).records();
     }
 
     CoordinatorResult<DeletableGroupResult, CoordinatorRecord> ofGroup(RequestContext context, String group) {
-        var deletion = groups.deleteGroups(context, List.of(group));
+        var deletion = groups.deleteGroups(Relocated.context(context), List.of(group));
         DeletableGroupResult result = deletion.response().iterator().next().duplicate();
         List<OffsetCommitKey> pending =
                 result.errorCode() == Errors.NONE.code() ? unreplicated.keysOf(group) : List.of();
@@ -76,7 +87,7 @@ final class GroupDeletions {
 
     CoordinatorResult<OffsetDeleteResponseData, CoordinatorRecord> ofOffsets(
             RequestContext context, OffsetDeleteRequestData request) {
-        var deletion = groups.deleteOffsets(context, request);
+        var deletion = groups.deleteOffsets(Relocated.context(context), request);
         Stream<OffsetCommitKey> pending = deletion.response().topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .filter(partition -> partition.errorCode() == Errors.NONE.code())
@@ -90,10 +101,18 @@ final class GroupDeletions {
 
     /** The tombstones of all offsets of deleted partitions. */
     List<CoordinatorRecord> ofPartitions(Set<TopicPartition> deleted) {
+        List<DeletedTopic> topics = deleted.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .map(name -> new DeletedTopic(Uuid.ZERO_UUID, name))
+                .toList();
         return including(
-                unreplicated.keys().stream()
-                        .filter(key -> deleted.contains(new TopicPartition(key.topic(), key.partition()))),
-                groups.onPartitionsDeleted(List.copyOf(deleted)).records());
+                        unreplicated.keys().stream(),
+                        groups.onTopicsDeleted(topics).records())
+                .stream()
+                .filter(tombstone -> tombstone.key() instanceof OffsetCommitKey key
+                        && deleted.contains(new TopicPartition(key.topic(), key.partition())))
+                .toList();
     }
 
     /** The pending offsets come first: a group's tombstone must follow those of all its offsets. */
@@ -104,6 +123,6 @@ final class GroupDeletions {
     }
 
     private static CoordinatorRecord tombstone(OffsetCommitKey key) {
-        return CoordinatorRecordHelpers.newOffsetCommitTombstoneRecord(key.group(), key.topic(), key.partition());
+        return GroupCoordinatorRecordHelpers.newOffsetCommitTombstoneRecord(key.group(), key.topic(), key.partition());
     }
 }

@@ -15,7 +15,7 @@ final class GroupErrors {
 
     /** The error of any request except offset commits and the storing of a group. */
     static Errors of(String operation, Throwable failure) {
-        Errors error = Errors.forException(failure);
+        Errors error = Relocated.error(failure);
         if (error == Errors.UNKNOWN_SERVER_ERROR) {
             LOG.error(
                     "The group coordinator failed unexpectedly in {}; responding with UNKNOWN_SERVER_ERROR",
@@ -27,7 +27,7 @@ final class GroupErrors {
 
     /** The error of an offset commit. GROUP_ID_NOT_FOUND is replaced, since consumers treat it as fatal. */
     static Errors ofCommit(Throwable failure) {
-        return switch (Errors.forException(failure)) {
+        return switch (Relocated.error(failure)) {
             case GROUP_ID_NOT_FOUND -> Errors.ILLEGAL_GENERATION;
             case REQUEST_TIMED_OUT -> Errors.REQUEST_TIMED_OUT;
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_FETCH_SIZE -> Errors.INVALID_COMMIT_OFFSET_SIZE;
@@ -53,7 +53,7 @@ final class GroupErrors {
 
     /** The error of storing a group's members and assignment. After a timeout the members join again. */
     static Errors ofStoring(Throwable failure) {
-        return switch (Errors.forException(failure)) {
+        return switch (Relocated.error(failure)) {
             case REQUEST_TIMED_OUT -> Errors.REBALANCE_IN_PROGRESS;
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_FETCH_SIZE -> Errors.UNKNOWN_SERVER_ERROR;
             default -> of("a write of group metadata", failure);

@@ -1,6 +1,8 @@
 package io.regent.broker.group;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -13,8 +15,6 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.coordinator.group.CoordinatorRecord;
-import org.apache.kafka.coordinator.group.CoordinatorRecordSerde;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
@@ -33,7 +33,7 @@ final class GroupLog {
     private final int electedInEpoch;
     private final OffsetsTopic partitions;
     private final Compression compression;
-    private final CoordinatorRecordSerde serde = new CoordinatorRecordSerde();
+    private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
 
     /** @param electedInEpoch see {@link OffsetsTopic#append} */
     GroupLog(TopicPartition partition, int electedInEpoch, OffsetsTopic partitions, Compression compression) {

@@ -1,66 +1,59 @@
 package io.regent.broker.group;
 
-import io.regent.broker.log.PartitionLog;
+import io.regent.kafka4.common.Uuid;
+import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData;
+import io.regent.kafka4.common.message.OffsetDeleteResponseData;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import io.regent.kafka4.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import io.regent.kafka4.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import io.regent.kafka4.common.utils.Time;
+import io.regent.kafka4.common.utils.internals.LogContext;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorExecutorImpl;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorMetadataImage;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
+import io.regent.kafka4.timeline.SnapshotRegistry;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
-import org.apache.kafka.common.message.OffsetDeleteRequestData;
-import org.apache.kafka.common.message.OffsetDeleteResponseData;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.ControlRecordType;
-import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TransactionResult;
-import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.coordinator.group.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
-import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
-import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorRuntime.CoordinatorState;
-import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.server.util.FutureUtils;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
-import org.apache.kafka.timeline.SnapshotRegistry;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The groups of one partition of {@code __consumer_offsets}, from an election of this broker until its resignation.
  *
- * <p>Any thread may call it. All access to the groups runs as events, one at a time. No event waits for replication, so
- * heartbeats, joins and reads never depend on followers. Only the responses to offset commits and assignments wait
- * until the ISR has the records.
+ * <p>Any thread may call it. All access to the groups runs as events, one at a time, and no event waits for replication. It is LOADING until
+ * the log is read and, if there are modern groups, the topics have arrived; then ACTIVE, or FAILED; and CLOSED after the resignation.
+ * {@link GroupWriter} says when each kind of change takes effect, and which responses wait for followers.
  */
 final class GroupPartition {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupPartition.class);
-    private static final short ACKS_ALL = -1;
     /** Reads the newest state, and reports offsets of open transactions as unstable. */
     static final long LATEST = Long.MAX_VALUE;
 
-    private static final long BEFORE_TRANSACTIONS = 0;
+    /** How often a partition that is loaded looks whether the topics have arrived. */
+    static final long TOPICS_CHECK_MS = 20;
 
     /**
      * What all partitions share.
@@ -68,6 +61,7 @@ final class GroupPartition {
      * @param requiredAcks offsets.commit.required.acks
      * @param timer for all intervals; it does not follow the wall clock
      * @param time for the timestamps that are stored, and for the expiry that is derived from them
+     * @param background matches regular expressions
      */
     record Environment(
             GroupCoordinatorConfig config,
@@ -77,25 +71,28 @@ final class GroupPartition {
             Timer timer,
             Time time,
             GroupMetrics groupMetrics,
-            GroupCoordinatorRuntimeMetrics partitionMetrics) {}
+            GroupCoordinatorRuntimeMetrics partitionMetrics,
+            GroupSettings settings,
+            GroupContext context,
+            GroupTopics topics,
+            GroupMemory.Budget budget,
+            ExecutorService background) {}
 
     private final TopicPartition id;
     private final Environment environment;
     private final GroupEvents events;
-    private final GroupLog log;
+    private final GroupWriter writer;
+    private final CoordinatorExecutorImpl<CoordinatorRecord> tasks;
     private final GroupTimers timers;
-    private final SnapshotRegistry snapshots;
     private final GroupCoordinatorShard groups;
-    private final UnreplicatedWrites unreplicated = new UnreplicatedWrites();
-    private final OpenTransactions openTransactions = new OpenTransactions();
     private final GroupDeletions deletions;
     /** Partitions whose offsets are removed when the groups are loaded. At most all of the cluster. */
     private final Set<TopicPartition> deletedDuringLoad = new HashSet<>();
 
-    private final Runnable highWatermarkListener = this::onHighWatermarkRaised;
-    private final AtomicBoolean highWatermarkEventQueued = new AtomicBoolean();
-    /** Whether any write waits for replication. Lets most updates of the high watermark return at once. */
-    private volatile boolean waitsForReplication;
+    private StoredModernGroups stored = new StoredModernGroups();
+
+    /** The topics as the state machine knows them. It gets none until it has a modern group, so that classic ones cost nothing in a failover. */
+    private volatile CoordinatorMetadataImage topics = CoordinatorMetadataImage.EMPTY;
 
     private volatile boolean resigned;
     private volatile CoordinatorState state = CoordinatorState.INITIAL;
@@ -104,24 +101,25 @@ final class GroupPartition {
         this.id = id;
         this.environment = environment;
         this.events = new GroupEvents(id, environment.events());
-        this.log = new GroupLog(
-                id,
-                electedInEpoch,
-                environment.partitions(),
-                Compression.of(environment.config().offsetTopicCompressionType())
-                        .build());
-        this.timers = new GroupTimers(environment.timer(), this::submitIfActive, this::timedOut);
+        this.timers = new GroupTimers(environment.timer(), this::submitIfActive, this::runUnrequested);
         LogContext context = new LogContext("[Groups of " + id + "] ");
-        this.snapshots = new SnapshotRegistry(context);
-        this.groups = new GroupCoordinatorShard.Builder(environment.config())
+        this.tasks = new CoordinatorExecutorImpl<>(
+                context, environment.background(), (name, task) -> read(shard -> runUnrequested(task::generate)));
+        SnapshotRegistry snapshots = new SnapshotRegistry(context);
+        this.groups = new GroupCoordinatorShard.Builder(
+                        environment.settings().coordinator(),
+                        environment.settings().groups())
+                .withAuthorizerPlugin(RegexAuthorizer.of(environment.context()))
+                .withExecutor(tasks)
                 .withLogContext(context)
                 .withSnapshotRegistry(snapshots)
                 .withTime(environment.time())
                 .withTimer(timers)
                 .withCoordinatorMetrics(environment.groupMetrics())
-                .withTopicPartition(id)
+                .withTopicPartition(Relocated.partition(id))
                 .build();
-        this.deletions = new GroupDeletions(groups, unreplicated.commits(), openTransactions);
+        this.writer = new GroupWriter(events, electedInEpoch, environment, groups, snapshots, this::hasResigned);
+        this.deletions = writer.deletions();
         changeState(CoordinatorState.LOADING);
     }
 
@@ -136,7 +134,12 @@ final class GroupPartition {
 
     /** As {@link #loading}. */
     OpenTransactions openTransactions() {
-        return openTransactions;
+        return writer.openTransactions();
+    }
+
+    /** As {@link #loading}. */
+    StoredModernGroups storedModernGroups() {
+        return stored;
     }
 
     /** As {@link #loading}. */
@@ -152,21 +155,63 @@ final class GroupPartition {
         return state == CoordinatorState.FAILED;
     }
 
-    /** Called when all groups are loaded; requests are served from now on. */
+    /** Called when the log is read. Requests are served from then on, or once the topics of its modern groups have arrived. */
     void loaded() {
+        activateWithTopics(stored.highestAssigned());
+    }
+
+    private void activateWithTopics(Map<Uuid, Integer> assigned) {
         events.submit(() -> {
-            if (!resigned) {
-                environment.partitions().addListener(id, highWatermarkListener);
-                changeState(CoordinatorState.ACTIVE);
-                groups.onLoaded(MetadataImage.EMPTY);
-                environment.groupMetrics().recount(id, groups.listGroups(List.of(), List.of(), LATEST));
-                updateMetrics();
-                if (!deletedDuringLoad.isEmpty()) {
-                    deleteOffsetsOf(deletedDuringLoad);
-                    deletedDuringLoad.clear();
-                }
+            if (resigned) {
+                return;
             }
+            if (stored.groups().isEmpty() || environment.topics().isComplete(assigned)) {
+                activate();
+                return;
+            }
+            environment.timer().add(new TimerTask(TOPICS_CHECK_MS) {
+                @Override
+                public void run() {
+                    activateWithTopics(assigned);
+                }
+            });
         });
+    }
+
+    private void activate() {
+        List<CoordinatorRecord> leftovers = stored.missingTombstones();
+        if (!stored.groups().isEmpty()) {
+            topics = environment.topics().current();
+        }
+        writer.open(stored);
+        stored = new StoredModernGroups();
+        changeState(CoordinatorState.ACTIVE);
+        groups.onLoaded(topics);
+        writer.updateMetrics();
+        if (!deletedDuringLoad.isEmpty()) {
+            deleteOffsetsOf(deletedDuringLoad);
+            deletedDuringLoad.clear();
+        }
+        writer.deleteLeftovers(leftovers);
+    }
+
+    /** Called after each update of the metadata. */
+    void topicsChanged() {
+        if (hasTopics()) {
+            submitIfActive(this::updateTopics);
+        }
+    }
+
+    private boolean hasTopics() {
+        return topics instanceof TopicsImage;
+    }
+
+    private void updateTopics() {
+        TopicsImage newest = environment.topics().current();
+        if (newest.version() != topics.version()) {
+            groups.onMetadataUpdate(environment.topics().between(topics, newest), newest);
+            topics = newest;
+        }
     }
 
     void loadFailed() {
@@ -201,8 +246,8 @@ final class GroupPartition {
         boolean wasActive = state == CoordinatorState.ACTIVE;
         changeState(CoordinatorState.CLOSED);
         if (wasActive) {
-            environment.partitions().removeListener(id, highWatermarkListener);
-            unreplicated.failAll(Errors.NOT_COORDINATOR.exception());
+            writer.close();
+            tasks.cancelAll();
             groups.onUnloaded();
             timers.cancelAll();
         }
@@ -218,17 +263,30 @@ final class GroupPartition {
         return request(future -> future.complete(query.apply(groups)));
     }
 
+    /** Runs a request of a modern protocol. The future completes when the records that the group has written so far are replicated. */
+    <T> CompletableFuture<T> change(
+            String group, Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
+        return write(() -> {
+            if (!hasTopics() && !environment.topics().isComplete(Map.of())) {
+                throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
+            }
+            updateTopics();
+            return writer.change(group, () -> change.apply(groups));
+        });
+    }
+
     /**
-     * Changes groups. The returned future does not wait for replication; the response that a join or sync completes
-     * itself does.
+     * Runs a request of the classic protocol. In a classic group the future does not wait for replication; the response that a join or sync
+     * completes itself does.
      */
-    <T> CompletableFuture<T> change(Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
-        return request(future -> future.complete(apply(change.apply(groups))));
+    <T> CompletableFuture<T> changeAsClassic(
+            String group, Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
+        return write(() -> writer.change(group, () -> change.apply(groups)));
     }
 
     /** Commits offsets. They take effect, and the future completes, when the ISR has them. */
     <T> CompletableFuture<T> commit(Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit) {
-        return commit(commit, ProducerIdAndEpoch.NONE, offsets -> log.append(offsets, environment.requiredAcks()));
+        return write(() -> writer.commit(commit.apply(groups)));
     }
 
     /**
@@ -241,10 +299,7 @@ final class GroupPartition {
             Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit,
             ProducerIdAndEpoch producer,
             VerificationGuard guard) {
-        return commit(
-                commit,
-                producer,
-                offsets -> log.appendInTransaction(offsets, producer, guard, environment.requiredAcks()));
+        return write(() -> writer.commitInTransaction(commit.apply(groups), producer, guard));
     }
 
     /**
@@ -253,45 +308,7 @@ final class GroupPartition {
      */
     CompletableFuture<Void> endTransaction(
             ProducerIdAndEpoch producer, int coordinatorEpoch, TransactionResult result) {
-        ControlRecordType type =
-                result == TransactionResult.COMMIT ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
-        return request(future -> {
-            unreplicated.requireRoom();
-            long offset = log.appendMarker(
-                    producer, new EndTransactionMarker(type, coordinatorEpoch), environment.requiredAcks());
-            unreplicated.add(offset + 1, () -> replayMarker(producer, result), future);
-            awaitReplication(future);
-        });
-    }
-
-    private void replayMarker(ProducerIdAndEpoch producer, TransactionResult result) {
-        openTransactions.end(producer.producerId);
-        groups.replayEndTransactionMarker(producer.producerId, producer.epoch, result);
-    }
-
-    private <T> CompletableFuture<T> commit(
-            Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit,
-            ProducerIdAndEpoch producer,
-            ToLongFunction<List<CoordinatorRecord>> append) {
-        return request(future -> {
-            CoordinatorResult<T, CoordinatorRecord> result = commit.apply(groups);
-            CompletableFuture<Void> replicated = new CompletableFuture<>();
-            var unused = replicated.whenComplete((done, failure) -> {
-                if (failure == null) {
-                    future.complete(result.response());
-                } else {
-                    future.completeExceptionally(failure);
-                }
-            });
-            if (result.records().isEmpty()) {
-                replicated.complete(null);
-            } else {
-                unreplicated.requireRoom();
-                long firstOffset = append.applyAsLong(result.records());
-                unreplicated.addOffsets(firstOffset, producer, result.records(), replicated);
-                awaitReplication(replicated);
-            }
-        });
+        return write(() -> writer.endTransaction(producer, coordinatorEpoch, result));
     }
 
     /**
@@ -301,26 +318,17 @@ final class GroupPartition {
     CompletableFuture<OffsetFetchResponseGroup> offsets(OffsetFetchRequestGroup request, boolean requireStable) {
         return read(now -> {
             if (requireStable) {
-                return withoutPendingCommits(offsets(request, LATEST));
+                return withoutPendingCommits(groups.fetchOffsets(request, LATEST));
             }
-            snapshots.getOrCreateSnapshot(BEFORE_TRANSACTIONS);
-            try {
-                return offsets(request, BEFORE_TRANSACTIONS);
-            } finally {
-                snapshots.deleteSnapshot(BEFORE_TRANSACTIONS);
-            }
+            return writer.withSnapshot(epoch -> groups.fetchOffsets(request, epoch));
         });
-    }
-
-    private OffsetFetchResponseGroup offsets(OffsetFetchRequestGroup request, long epoch) {
-        return request.topics() == null ? groups.fetchAllOffsets(request, epoch) : groups.fetchOffsets(request, epoch);
     }
 
     private OffsetFetchResponseGroup withoutPendingCommits(OffsetFetchResponseGroup group) {
         group.topics()
                 .forEach(topic -> topic.partitions().stream()
-                        .filter(offset ->
-                                unreplicated.hasWaitingCommit(group.groupId(), topic.name(), offset.partitionIndex()))
+                        .filter(offset -> writer.unreplicated()
+                                .hasWaitingCommit(group.groupId(), topic.name(), offset.partitionIndex()))
                         .forEach(GroupPartition::markUnstable));
         return group;
     }
@@ -346,9 +354,9 @@ final class GroupPartition {
 
     private void deleteOffsetsOf(Set<TopicPartition> deleted) {
         List<CoordinatorRecord> tombstones = deletions.ofPartitions(deleted);
-        delete(tombstones);
-        delete(tombstones.stream()
-                .map(tombstone -> ((OffsetCommitKey) tombstone.key().message()).group())
+        writer.delete(tombstones);
+        writer.delete(tombstones.stream()
+                .map(tombstone -> ((OffsetCommitKey) tombstone.key()).group())
                 .distinct()
                 .flatMap(group -> deletions.ofUnused(group).stream())
                 .toList());
@@ -358,147 +366,30 @@ final class GroupPartition {
     CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             RequestContext context, OffsetDeleteRequestData deletion) {
         return request(future -> {
-            OffsetDeleteResponseData response = apply(deletions.ofOffsets(context, deletion));
-            delete(deletions.ofUnused(deletion.groupId()));
+            OffsetDeleteResponseData response = delete(deletions.ofOffsets(context, deletion));
+            writer.delete(deletions.ofUnused(deletion.groupId()));
             future.complete(response);
         });
     }
 
     /** Deletes a group without members and its offsets, including commits that are not replicated yet. */
     CompletableFuture<DeletableGroupResult> deleteGroup(RequestContext context, String group) {
-        return request(future -> future.complete(apply(deletions.ofGroup(context, group))));
+        return request(future -> future.complete(delete(deletions.ofGroup(context, group))));
     }
 
-    private <T> T apply(CoordinatorResult<T, CoordinatorRecord> result) {
-        if (result.replayRecords()) {
-            delete(result.records());
-        } else {
-            store(result.records(), result.appendFuture());
-        }
-        return result.response();
+    private <T> T delete(CoordinatorResult<T, CoordinatorRecord> deletion) {
+        writer.delete(deletion.records());
+        return deletion.response();
     }
 
-    private void timedOut(CoordinatorResult<Void, CoordinatorRecord> result) {
-        if (result.replayRecords()) {
-            delete(deletions.ofExpiry(result.records()));
-        } else {
-            apply(result);
-        }
+    /** Runs a timeout, or applies the result of a background task. */
+    private Void runUnrequested(Supplier<CoordinatorResult<Void, CoordinatorRecord>> operation) {
+        return writer.run(operation).response();
     }
 
-    /** Deletions take effect at once. */
-    private void delete(List<CoordinatorRecord> tombstones) {
-        if (tombstones.isEmpty()) {
-            return;
-        }
-        log.appendDeletions(tombstones, tombstone -> {
-            if (tombstone.key().message() instanceof OffsetCommitKey key) {
-                unreplicated.discard(key);
-            }
-            replay(0, ProducerIdAndEpoch.NONE, tombstone);
-        });
-        updateMetrics();
-    }
-
-    /**
-     * Stores the current state of groups.
-     *
-     * @param stored completed when the ISR has the records; at once if the groups have no members, as then nobody waits
-     */
-    private void store(List<CoordinatorRecord> groupStates, CompletableFuture<Void> stored) {
-        if (groupStates.isEmpty()) {
-            stored.complete(null);
-            return;
-        }
-        CompletableFuture<Void> replicated = new CompletableFuture<>();
-        if (groupStates.stream().anyMatch(GroupPartition::hasMembers)) {
-            var unused = replicated.whenComplete((done, failure) -> {
-                if (failure == null) {
-                    stored.complete(null);
-                } else {
-                    stored.completeExceptionally(GroupErrors.ofStoring(failure).exception());
-                }
-            });
-        } else {
-            stored.complete(null);
-        }
-        try {
-            unreplicated.requireRoom();
-            long firstOffset = log.append(groupStates, environment.requiredAcks());
-            unreplicated.add(firstOffset + groupStates.size(), replicated);
-            awaitReplication(replicated);
-        } catch (RuntimeException refused) {
-            LOG.warn("Failed to write group metadata to {}: {}", id, refused.toString());
-            replicated.completeExceptionally(refused);
-        }
-    }
-
-    private static boolean hasMembers(CoordinatorRecord groupState) {
-        return groupState.value() != null
-                && groupState.value().message() instanceof GroupMetadataValue group
-                && !group.members().isEmpty();
-    }
-
-    private void awaitReplication(CompletableFuture<Void> replicated) {
-        waitsForReplication = true;
-        completeCommitted();
-        if (replicated.isDone()) {
-            return;
-        }
-        TimerTask timeout = new TimerTask(environment.config().offsetCommitTimeoutMs()) {
-            @Override
-            public void run() {
-                events.submit(() -> replicated.completeExceptionally(new TimeoutException(
-                        "A write to " + id + " was not replicated within offsets.commit.timeout.ms")));
-            }
-        };
-        environment.timer().add(timeout);
-        var unused = replicated.whenComplete((done, failure) -> timeout.cancel());
-    }
-
-    /** Called by any thread, possibly under a lock of the log. */
-    private void onHighWatermarkRaised() {
-        if (waitsForReplication && highWatermarkEventQueued.compareAndSet(false, true)) {
-            events.submit(() -> {
-                highWatermarkEventQueued.set(false);
-                completeCommitted();
-            });
-        }
-    }
-
-    private void completeCommitted() {
-        committedOffset().ifPresent(offset -> unreplicated.completeUpTo(offset, this::replay));
-        waitsForReplication = !unreplicated.isEmpty();
-        updateMetrics();
-    }
-
-    /**
-     * The offset up to which the log is replicated; empty if this broker may have followed another leader meanwhile.
-     */
-    private OptionalLong committedOffset() {
-        Optional<PartitionLog> led = environment.partitions().leaderLog(id);
-        if (led.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        boolean ofAll = environment.requiredAcks() == ACKS_ALL;
-        long offset = ofAll ? led.get().highWatermark() : led.get().logEndOffset();
-        // Checked after reading the offset: a broker that followed another leader gets its resignation before it leads
-        // again.
-        boolean ledMeanwhile = environment.partitions().leaderLog(id).isPresent() && !resigned;
-        return ledMeanwhile ? OptionalLong.of(offset) : OptionalLong.empty();
-    }
-
-    private void replay(long offset, ProducerIdAndEpoch producer, CoordinatorRecord change) {
-        try {
-            groups.replay(offset, producer.producerId, producer.epoch, change);
-            openTransactions.replay(producer.producerId, change);
-        } catch (RuntimeException e) {
-            LOG.error("Failed to replay {} from {}; skipping the record", change, id, e);
-        }
-    }
-
-    private void updateMetrics() {
-        environment.groupMetrics().onUpdateLastCommittedOffset(id, LATEST);
+    /** As {@link #read}, for work whose result comes later. */
+    private <T> CompletableFuture<T> write(Supplier<CompletableFuture<T>> work) {
+        return request(future -> FutureUtils.chainFuture(work.get(), future));
     }
 
     private <T> CompletableFuture<T> request(Consumer<CompletableFuture<T>> work) {

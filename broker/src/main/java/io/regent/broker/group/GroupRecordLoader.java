@@ -2,20 +2,21 @@ package io.regent.broker.group;
 
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
+import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.TransactionResult;
-import org.apache.kafka.coordinator.group.CoordinatorRecord;
-import org.apache.kafka.coordinator.group.CoordinatorRecordSerde;
-import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
-import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
-import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorLoader.UnknownRecordTypeException;
-import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +32,8 @@ final class GroupRecordLoader {
     private final GroupPartition target;
     private final GroupCoordinatorShard groups;
     private final LogScan scan;
-    private final CoordinatorRecordSerde serde = new CoordinatorRecordSerde();
+    private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+    private long highWatermark;
     private long records;
     private long skipped;
 
@@ -50,6 +52,7 @@ final class GroupRecordLoader {
      * @throws NotLeaderOrFollowerException when this broker does not lead the partition any more
      */
     long load() throws IOException {
+        highWatermark = leaderLog().highWatermark();
         MemoryRecords read = scan.next();
         while (!target.hasResigned() && read.sizeInBytes() > 0) {
             for (RecordBatch batch : read.batches()) {
@@ -75,9 +78,7 @@ final class GroupRecordLoader {
             if (batch.isControlBatch()) {
                 replayMarker(batch, ControlRecordType.parse(entry.key()));
             } else {
-                CoordinatorRecord change = keepingOffsets(serde.deserialize(entry.key(), entry.value()));
-                groups.replay(entry.offset(), batch.producerId(), batch.producerEpoch(), change);
-                target.openTransactions().replay(batch.producerId(), change);
+                replay(batch, entry.offset(), keepingOffsets(serde.deserialize(entry.key(), entry.value())));
             }
         } catch (UnknownRecordTypeException newer) {
             // Written by a newer version.
@@ -93,17 +94,28 @@ final class GroupRecordLoader {
         }
     }
 
+    private void replay(RecordBatch batch, long offset, CoordinatorRecord change) {
+        Optional<String> modern = GroupRecords.modernGroupOf(change);
+        if (modern.isPresent()) {
+            target.storedModernGroups().add(modern.get(), change, offset, offset < highWatermark);
+            return;
+        }
+        if (change.key() instanceof GroupMetadataKey key) {
+            target.storedModernGroups().supersede(key.group());
+        }
+        groups.replay(offset, batch.producerId(), batch.producerEpoch(), change);
+        target.openTransactions().replay(batch.producerId(), change);
+    }
+
     /**
      * A group's tombstone does not delete its offsets, but the shard shows no offsets without a group. So a group that
      * still has some becomes one that never had members, as in Kafka's ZooKeeper mode.
      */
     private CoordinatorRecord keepingOffsets(CoordinatorRecord change) {
-        if (change.value() == null
-                && change.key().message() instanceof GroupMetadataKey key
-                && target.hasOffsets(key.group())) {
+        if (change.value() == null && change.key() instanceof GroupMetadataKey key && target.hasOffsets(key.group())) {
             GroupMetadataValue withoutMembers =
                     new GroupMetadataValue().setProtocol(null).setLeader(null);
-            return new CoordinatorRecord(
+            return CoordinatorRecord.record(
                     change.key(),
                     new ApiMessageAndVersion(withoutMembers, GroupMetadataValue.LOWEST_SUPPORTED_VERSION));
         }
@@ -114,7 +126,7 @@ final class GroupRecordLoader {
         if (type == ControlRecordType.COMMIT || type == ControlRecordType.ABORT) {
             TransactionResult outcome =
                     type == ControlRecordType.COMMIT ? TransactionResult.COMMIT : TransactionResult.ABORT;
-            groups.replayEndTransactionMarker(batch.producerId(), batch.producerEpoch(), outcome);
+            groups.replayEndTransactionMarker(batch.producerId(), batch.producerEpoch(), Relocated.result(outcome));
             target.openTransactions().end(batch.producerId());
         }
     }

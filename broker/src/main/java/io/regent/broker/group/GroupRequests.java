@@ -1,5 +1,10 @@
 package io.regent.broker.group;
 
+import io.regent.broker.metadata.MetadataCache;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.classic.ClassicGroupState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -37,7 +42,6 @@ import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.classic.ClassicGroupState;
 import org.apache.kafka.server.record.BrokerCompressionType;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
@@ -50,26 +54,42 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 public final class GroupRequests {
     private final LocalGroupCoordinator coordinator;
     private final GroupCoordinatorConfig config;
+    private final MetadataCache metadata;
 
-    GroupRequests(LocalGroupCoordinator coordinator, GroupCoordinatorConfig config) {
+    GroupRequests(LocalGroupCoordinator coordinator, GroupCoordinatorConfig config, MetadataCache metadata) {
+        this.metadata = metadata;
         this.coordinator = coordinator;
         this.config = config;
     }
 
     public CompletableFuture<JoinGroupResponseData> join(RequestContext context, JoinGroupRequestData request) {
-        Function<Errors, JoinGroupResponseData> refusal = error ->
-                new JoinGroupResponseData().setMemberId(request.memberId()).setErrorCode(error.code());
-        CompletableFuture<JoinGroupResponseData> responseFuture = new CompletableFuture<>();
-        var unused = partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.change(groups -> {
+        var joined = new CompletableFuture<io.regent.kafka4.common.message.JoinGroupResponseData>();
+        return change(request.groupId(), groups -> {
                     requireSessionTimeout(request.sessionTimeoutMs());
-                    return groups.classicGroupJoin(context, request, responseFuture);
-                }))
-                .exceptionally(failure -> {
-                    responseFuture.complete(refusal.apply(GroupErrors.of("JoinGroup", failure)));
-                    return null;
-                });
-        return responseFuture;
+                    var result = groups.classicGroupJoin(
+                            Relocated.context(context), ClassicMessages.of(request), joined, true);
+                    if (joined.isDone()
+                            && joined.join().errorCode() == Errors.UNKNOWN_MEMBER_ID.code()
+                            && result.records().isEmpty()) {
+                        // The state machine drops an empty modern group for such a member, without its tombstones. A
+                        // failure undoes that.
+                        throw Errors.UNKNOWN_MEMBER_ID.exception();
+                    }
+                    return result;
+                })
+                .exceptionallyCompose(failure -> joined.isDone() && Relocated.error(failure) == Errors.UNKNOWN_MEMBER_ID
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure))
+                .thenCompose(accepted -> joined)
+                .thenApply(ClassicMessages.to(JoinGroupResponseData::new))
+                .exceptionally(failure -> new JoinGroupResponseData()
+                        .setMemberId(request.memberId())
+                        .setErrorCode(GroupErrors.of("JoinGroup", failure).code()));
+    }
+
+    private <T> CompletableFuture<T> change(
+            String groupId, Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> request) {
+        return partitionOfNamed(groupId).thenCompose(partition -> partition.changeAsClassic(groupId, request));
     }
 
     private void requireSessionTimeout(int timeoutMs) {
@@ -80,22 +100,23 @@ public final class GroupRequests {
     }
 
     public CompletableFuture<SyncGroupResponseData> sync(RequestContext context, SyncGroupRequestData request) {
-        CompletableFuture<SyncGroupResponseData> responseFuture = new CompletableFuture<>();
-        var unused = partitionOfNamed(request.groupId())
-                .thenCompose(partition ->
-                        partition.change(groups -> groups.classicGroupSync(context, request, responseFuture)))
-                .exceptionally(failure -> {
-                    Errors error = GroupErrors.ofSync(failure);
-                    responseFuture.complete(new SyncGroupResponseData().setErrorCode(error.code()));
-                    return null;
-                });
-        return responseFuture;
+        var synced = new CompletableFuture<io.regent.kafka4.common.message.SyncGroupResponseData>();
+        return change(
+                        request.groupId(),
+                        groups -> groups.classicGroupSync(
+                                Relocated.context(context), ClassicMessages.of(request), synced))
+                .thenCompose(accepted -> synced)
+                .thenApply(ClassicMessages.to(SyncGroupResponseData::new))
+                .exceptionally(failure -> new SyncGroupResponseData()
+                        .setErrorCode(GroupErrors.ofSync(failure).code()));
     }
 
     /** While the groups are loading, heartbeats succeed, so that members stay in their groups. */
     public CompletableFuture<HeartbeatResponseData> heartbeat(RequestContext context, HeartbeatRequestData request) {
-        return partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.change(groups -> groups.classicGroupHeartbeat(context, request)))
+        return change(
+                        request.groupId(),
+                        groups -> groups.classicGroupHeartbeat(Relocated.context(context), ClassicMessages.of(request)))
+                .thenApply(ClassicMessages.to(HeartbeatResponseData::new))
                 .exceptionally(failure -> {
                     Errors error = GroupErrors.of("Heartbeat", failure);
                     return new HeartbeatResponseData()
@@ -104,8 +125,10 @@ public final class GroupRequests {
     }
 
     public CompletableFuture<LeaveGroupResponseData> leave(RequestContext context, LeaveGroupRequestData request) {
-        return partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.change(groups -> groups.classicGroupLeave(context, request)))
+        return change(
+                        request.groupId(),
+                        groups -> groups.classicGroupLeave(Relocated.context(context), ClassicMessages.of(request)))
+                .thenApply(ClassicMessages.to(LeaveGroupResponseData::new))
                 .exceptionally(failure -> {
                     Errors error = GroupErrors.of("LeaveGroup", failure);
                     return error == Errors.UNKNOWN_MEMBER_ID
@@ -125,7 +148,13 @@ public final class GroupRequests {
 
     public CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData request) {
         return partitionOf(request.groupId())
-                .thenCompose(partition -> partition.commit(groups -> groups.commitOffset(context, request)))
+                .thenCompose(partition -> partition.commit(groups -> {
+                    var result = groups.commitOffset(
+                            Relocated.context(context), ClassicMessages.of(request, metadata.current()));
+                    ClassicMessages.keepTimestamps(request, result.records());
+                    return result;
+                }))
+                .thenApply(ClassicMessages.to(OffsetCommitResponseData::new))
                 .exceptionally(failure -> OffsetCommitRequest.getErrorResponse(request, GroupErrors.ofCommit(failure)));
     }
 
@@ -139,7 +168,11 @@ public final class GroupRequests {
         ProducerIdAndEpoch producer = new ProducerIdAndEpoch(request.producerId(), request.producerEpoch());
         return partitionOfNamed(request.groupId())
                 .thenCompose(partition -> partition.commitInTransaction(
-                        groups -> groups.commitTransactionalOffset(context, request), producer, guard))
+                        groups -> groups.commitTransactionalOffset(
+                                Relocated.context(context), ClassicMessages.of(request, metadata.current())),
+                        producer,
+                        guard))
+                .thenApply(ClassicMessages.to(TxnOffsetCommitResponseData::new))
                 .exceptionally(
                         failure -> TxnOffsetCommitRequest.getErrorResponse(request, GroupErrors.ofCommit(failure)));
     }
@@ -161,7 +194,8 @@ public final class GroupRequests {
     /** Reads the offsets of a group: all of them if the request names no topics. */
     public CompletableFuture<OffsetFetchResponseGroup> fetch(OffsetFetchRequestGroup request, boolean requireStable) {
         return partitionOf(request.groupId())
-                .thenCompose(partition -> partition.offsets(request, requireStable))
+                .thenCompose(partition -> partition.offsets(ClassicMessages.of(request), requireStable))
+                .thenApply(ClassicMessages.to(OffsetFetchResponseGroup::new))
                 .exceptionally(failure -> new OffsetFetchResponseGroup()
                         .setGroupId(request.groupId())
                         .setErrorCode(GroupErrors.of("OffsetFetch", failure).code()));
@@ -170,7 +204,8 @@ public final class GroupRequests {
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             RequestContext context, OffsetDeleteRequestData request) {
         return partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.deleteOffsets(context, request))
+                .thenCompose(partition -> partition.deleteOffsets(context, ClassicMessages.of(request)))
+                .thenApply(ClassicMessages.to(OffsetDeleteResponseData::new))
                 .exceptionally(failure -> new OffsetDeleteResponseData()
                         .setErrorCode(GroupErrors.of("OffsetDelete", failure).code()));
     }
@@ -184,10 +219,14 @@ public final class GroupRequests {
         List<CompletableFuture<ListGroupsResponseData>> lists = coordinator.partitions().stream()
                 .map(partition -> partition
                         .read(groups -> new ListGroupsResponseData()
-                                .setGroups(groups.listGroups(
-                                        orEmpty(request.statesFilter()),
-                                        orEmpty(request.typesFilter()),
-                                        GroupPartition.LATEST)))
+                                .setGroups(groups
+                                        .listGroups(
+                                                orEmpty(request.statesFilter()),
+                                                orEmpty(request.typesFilter()),
+                                                GroupPartition.LATEST)
+                                        .stream()
+                                        .map(ClassicMessages.to(ListGroupsResponseData.ListedGroup::new))
+                                        .toList()))
                         .exceptionally(failure -> new ListGroupsResponseData()
                                 .setErrorCode(
                                         GroupErrors.of("ListGroups", failure).code())))
@@ -212,9 +251,10 @@ public final class GroupRequests {
         return each(
                 groupIds,
                 id -> partitionOf(id)
-                        .thenCompose(partition -> partition.read(
-                                groups -> groups.describeGroups(context, List.of(id), GroupPartition.LATEST)
-                                        .get(0)))
+                        .thenCompose(partition -> partition.read(groups -> groups.describeGroups(
+                                        Relocated.context(context), List.of(id), GroupPartition.LATEST)
+                                .get(0)))
+                        .thenApply(ClassicMessages.to(DescribedGroup::new))
                         .thenApply(GroupRequests::withoutOutdatedAssignments)
                         .exceptionally(failure -> DescribeGroupsRequest.getErrorDescribedGroupList(
                                         List.of(id), GroupErrors.of("DescribeGroups", failure))
@@ -234,6 +274,7 @@ public final class GroupRequests {
                         groupIds,
                         id -> partitionOf(id)
                                 .thenCompose(partition -> partition.deleteGroup(context, id))
+                                .thenApply(ClassicMessages.to(DeletableGroupResult::new))
                                 .exceptionally(failure -> new DeletableGroupResult()
                                         .setGroupId(id)
                                         .setErrorCode(GroupErrors.of("DeleteGroups", failure)
@@ -249,14 +290,14 @@ public final class GroupRequests {
     }
 
     /** The partition of a group with members; its name must not be empty. */
-    private CompletableFuture<GroupPartition> partitionOfNamed(String groupId) {
+    CompletableFuture<GroupPartition> partitionOfNamed(String groupId) {
         return groupId != null && groupId.isEmpty()
                 ? CompletableFuture.failedFuture(Errors.INVALID_GROUP_ID.exception())
                 : partitionOf(groupId);
     }
 
     /** The partition of any group; the group with the empty name can only have offsets. */
-    private CompletableFuture<GroupPartition> partitionOf(String groupId) {
+    CompletableFuture<GroupPartition> partitionOf(String groupId) {
         if (groupId == null) {
             return CompletableFuture.failedFuture(Errors.INVALID_GROUP_ID.exception());
         }

@@ -1,36 +1,42 @@
 package io.regent.broker.group;
 
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorTimer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.kafka.coordinator.group.CoordinatorRecord;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorResult;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorTimer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The timeouts of a partition's groups: of sessions, rebalances and expired offsets.
  *
  * <p>Used by the partition's events only; an expired timeout runs as an event too.
  */
-final class GroupTimers implements CoordinatorTimer<Void, CoordinatorRecord> {
+final class GroupTimers implements CoordinatorTimer<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTimers.class);
     private static final long RETRY_BACKOFF_MS = 500;
 
     private final Timer timer;
     private final Consumer<Runnable> events;
-    private final Consumer<CoordinatorResult<Void, CoordinatorRecord>> outcomes;
+    private final Consumer<Supplier<CoordinatorResult<Void, CoordinatorRecord>>> outcomes;
     private final Map<String, TimerTask> tasks = new HashMap<>();
 
     /**
      * @param events submits an event of the partition; called by the timer's thread
-     * @param outcomes applies the changes that a timeout makes to the groups
+     * @param outcomes runs a timeout, and applies its changes to the groups
      */
-    GroupTimers(Timer timer, Consumer<Runnable> events, Consumer<CoordinatorResult<Void, CoordinatorRecord>> outcomes) {
+    GroupTimers(
+            Timer timer,
+            Consumer<Runnable> events,
+            Consumer<Supplier<CoordinatorResult<Void, CoordinatorRecord>>> outcomes) {
         this.timer = timer;
         this.events = events;
         this.outcomes = outcomes;
@@ -38,7 +44,7 @@ final class GroupTimers implements CoordinatorTimer<Void, CoordinatorRecord> {
 
     @Override
     public void schedule(
-            String key, long delay, TimeUnit unit, boolean retry, TimeoutOperation<Void, CoordinatorRecord> operation) {
+            String key, long delay, TimeUnit unit, boolean retry, TimeoutOperation<CoordinatorRecord> operation) {
         schedule(key, delay, unit, retry, RETRY_BACKOFF_MS, operation);
     }
 
@@ -49,7 +55,7 @@ final class GroupTimers implements CoordinatorTimer<Void, CoordinatorRecord> {
             TimeUnit unit,
             boolean retry,
             long retryBackoffMs,
-            TimeoutOperation<Void, CoordinatorRecord> operation) {
+            TimeoutOperation<CoordinatorRecord> operation) {
         TimerTask task = new TimerTask(unit.toMillis(delay)) {
             @Override
             public void run() {
@@ -62,9 +68,12 @@ final class GroupTimers implements CoordinatorTimer<Void, CoordinatorRecord> {
                     return;
                 }
                 try {
-                    outcomes.accept(operation.generateRecords());
+                    outcomes.accept(operation::generateRecords);
                 } catch (RuntimeException e) {
-                    LOG.warn("Failed to handle group timeout {}{}", key, retry ? "; retrying" : "", e);
+                    // While the ISR is too small, each member's timeout is refused twice a second.
+                    LOG.atLevel(e instanceof RetriableException && retry ? Level.DEBUG : Level.WARN)
+                            .setCause(e)
+                            .log("Failed to handle group timeout {}{}", key, retry ? "; retrying" : "");
                     if (retry) {
                         schedule(key, retryBackoffMs, TimeUnit.MILLISECONDS, true, retryBackoffMs, operation);
                     }
@@ -80,7 +89,7 @@ final class GroupTimers implements CoordinatorTimer<Void, CoordinatorRecord> {
 
     @Override
     public void scheduleIfAbsent(
-            String key, long delay, TimeUnit unit, boolean retry, TimeoutOperation<Void, CoordinatorRecord> operation) {
+            String key, long delay, TimeUnit unit, boolean retry, TimeoutOperation<CoordinatorRecord> operation) {
         if (!tasks.containsKey(key)) {
             schedule(key, delay, unit, retry, operation);
         }
@@ -92,6 +101,11 @@ final class GroupTimers implements CoordinatorTimer<Void, CoordinatorRecord> {
         if (task != null) {
             task.cancel();
         }
+    }
+
+    @Override
+    public boolean isScheduled(String key) {
+        return tasks.containsKey(key);
     }
 
     void cancelAll() {

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +63,10 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
     /** Runs one load at a time, as Kafka does, since each needs a buffer and much of a disk's throughput. */
     private final ScheduledThreadPoolExecutor loads = newLoads();
 
+    /** Matches regular expressions. Each group has at most one task at a time, and the thread starts with the first. */
+    private final ExecutorService background = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("group-regex-resolver").factory());
+
     private final Map<Integer, LedPartition> led = new ConcurrentHashMap<>();
     private volatile int partitionCount;
     private volatile boolean active;
@@ -71,11 +77,16 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
 
     /** @param config the broker's configuration, of which the group.* and offsets.* keys are read */
     public LocalGroupCoordinator(
-            int brokerId, AbstractConfig config, OffsetsTopic logs, Metrics metrics, MetricsRegistry registry) {
+            int brokerId,
+            AbstractConfig config,
+            OffsetsTopic logs,
+            Metrics metrics,
+            MetricsRegistry registry,
+            GroupContext context) {
         this.logs = logs;
         this.config = new GroupCoordinatorConfig(config);
-        this.requests = new GroupRequests(this, this.config);
-        this.groupMetrics = new GroupMetrics(registry, metrics);
+        this.requests = new GroupRequests(this, this.config, context.metadata());
+        this.groupMetrics = new GroupMetrics(registry);
         this.partitionMetrics = new GroupCoordinatorRuntimeMetrics(metrics);
         this.events = new MultiThreadedEventProcessor(
                 new LogContext("[GroupCoordinator id=" + brokerId + "] "),
@@ -90,9 +101,15 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
                 logs,
                 events,
                 timer,
-                Time.SYSTEM,
+                io.regent.kafka4.common.utils.Time.SYSTEM,
                 groupMetrics,
-                partitionMetrics);
+                partitionMetrics,
+                GroupSettings.of(config),
+                context,
+                new GroupTopics(context),
+                GroupMemory.Budget.ofHeap(),
+                background);
+        context.metadata().addListener((now, deleted) -> partitions().forEach(GroupPartition::topicsChanged));
     }
 
     /** Kafka's threads wake every 300 ms only to record that they are idle. An event or the close wakes them anyway. */
@@ -263,6 +280,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
         Collection<GroupPartition> all = partitions();
         led.clear();
         loads.shutdown();
+        background.shutdown();
         all.forEach(GroupPartition::resign);
         awaitLoads();
         Utils.closeQuietly(timer, "group coordinator timer");

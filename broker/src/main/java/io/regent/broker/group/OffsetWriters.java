@@ -2,10 +2,10 @@ package io.regent.broker.group;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 
 /**
  * The unfinished writers of committed offsets, by key and by group. A writer is any number that identifies it, such as

@@ -2,9 +2,9 @@ package io.regent.broker.group;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.coordinator.group.CoordinatorRecord;
-import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 
 /**
  * The offsets in open transactions, as of the records that were replayed into the groups. The clean-up of groups
@@ -19,7 +19,7 @@ final class OpenTransactions {
 
     /** To be called with every record that is replayed into the groups. */
     void replay(long producerId, CoordinatorRecord change) {
-        if (!(change.key().message() instanceof OffsetCommitKey key)) {
+        if (!(change.key() instanceof OffsetCommitKey key)) {
             return;
         }
         if (change.value() == null) {

@@ -1,16 +1,17 @@
 package io.regent.broker.group;
 
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.coordinator.group.CoordinatorRecord;
-import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 
 /**
  * Records of a partition's groups that are in its log but not on the whole ISR yet, oldest first. A committed offset
@@ -48,6 +49,9 @@ final class UnreplicatedWrites {
     /** The commits that no deletion follows, by their position in the log. */
     private final OffsetWriters commits = new OffsetWriters();
 
+    /** The last write of each modern group that has one here. */
+    private final Map<String, CompletableFuture<Void>> lastOfGroup = new HashMap<>();
+
     private int offsetCount;
 
     /** The offsets that take effect when all writes are replicated. A view, for reading only. */
@@ -75,6 +79,18 @@ final class UnreplicatedWrites {
     /** The same, with an effect that it has once it is replicated, even if nobody waits any more. */
     void add(long nextOffset, Runnable effect, CompletableFuture<Void> replicated) {
         writes.add(new Write(nextOffset, List.of(), effect, replicated));
+    }
+
+    /** Adds records of modern groups, which have taken effect already, but which no member may learn of until they are replicated. */
+    void addOfGroups(long nextOffset, Set<String> groups) {
+        CompletableFuture<Void> replicated = new CompletableFuture<>();
+        groups.forEach(group -> lastOfGroup.put(group, replicated));
+        add(nextOffset, () -> groups.forEach(group -> lastOfGroup.remove(group, replicated)), replicated);
+    }
+
+    /** A future of the caller's own, which completes when the group's records so far are replicated. */
+    CompletableFuture<Void> replicationOf(String group) {
+        return lastOfGroup.containsKey(group) ? lastOfGroup.get(group).copy() : CompletableFuture.completedFuture(null);
     }
 
     /**
@@ -135,6 +151,6 @@ final class UnreplicatedWrites {
     }
 
     private static OffsetCommitKey keyOf(CoordinatorRecord commit) {
-        return (OffsetCommitKey) commit.key().message();
+        return (OffsetCommitKey) commit.key();
     }
 }

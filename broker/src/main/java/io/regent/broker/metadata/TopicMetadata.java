@@ -36,6 +36,15 @@ public final class TopicMetadata {
         return count;
     }
 
+    /** The highest number of a known partition. Lower ones may be unknown, since a topic can be announced in parts. */
+    public int highestPartition() {
+        int number = byNumber.length - 1;
+        while (number >= 0 && byNumber[number] == null) {
+            number--;
+        }
+        return number;
+    }
+
     public Optional<PartitionMetadata> partition(int number) {
         return number < 0 || number >= byNumber.length ? Optional.empty() : Optional.ofNullable(byNumber[number]);
     }

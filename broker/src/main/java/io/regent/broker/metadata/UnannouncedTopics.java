@@ -58,7 +58,13 @@ public final class UnannouncedTopics {
         return unannounced.contains(topic) && !now.contains(topic) && isExpected();
     }
 
-    private boolean isExpected() {
+    /** Whether no topic is expected any more. */
+    public boolean isEmpty() {
+        return unannounced.isEmpty() || !isExpected();
+    }
+
+    /** Whether the broker has started so recently that announcements may be outstanding. */
+    public boolean isExpected() {
         return endNanos - nowNanos.getAsLong() > 0;
     }
 

@@ -2,9 +2,9 @@ package io.regent.broker.group;
 
 import static io.regent.broker.group.SteppedGroups.RETENTION_MS;
 import static io.regent.broker.group.SteppedGroups.now;
+import static io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers.newGroupMetadataTombstoneRecord;
 import static org.apache.kafka.common.requests.TransactionResult.ABORT;
 import static org.apache.kafka.common.requests.TransactionResult.COMMIT;
-import static org.apache.kafka.coordinator.group.CoordinatorRecordHelpers.newGroupMetadataTombstoneRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;

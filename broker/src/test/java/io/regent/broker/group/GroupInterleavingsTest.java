@@ -4,6 +4,7 @@ import static io.regent.broker.group.SteppedGroups.RETENTION_MS;
 import static io.regent.broker.group.SteppedGroups.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.kafka4.common.message.JoinGroupResponseData;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.junit.jupiter.api.io.TempDir;

@@ -8,6 +8,10 @@ import static org.apache.kafka.common.protocol.Errors.NOT_LEADER_OR_FOLLOWER;
 import static org.apache.kafka.common.protocol.Errors.REBALANCE_IN_PROGRESS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.kafka4.common.Uuid;
+import io.regent.kafka4.common.message.JoinGroupResponseData;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers;
+import io.regent.kafka4.coordinator.group.OffsetAndMetadata;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,12 +20,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
-import org.apache.kafka.coordinator.group.CoordinatorRecordHelpers;
-import org.apache.kafka.coordinator.group.OffsetAndMetadata;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,10 +88,9 @@ class GroupRoleChangesTest {
         groups.resign();
         groups.log().truncateTo(groups.log().highWatermark());
         groups.elect();
-        OffsetAndMetadata offset =
-                new OffsetAndMetadata(99, OptionalInt.empty(), "", groups.time.milliseconds(), OptionalLong.empty());
-        groups.write(CoordinatorRecordHelpers.newOffsetCommitRecord(
-                COMMITTING, SteppedGroups.TOPIC, 0, offset, MetadataVersion.latestProduction()));
+        OffsetAndMetadata offset = new OffsetAndMetadata(
+                99, OptionalInt.empty(), "", groups.time.milliseconds(), OptionalLong.empty(), Uuid.ZERO_UUID);
+        groups.write(GroupCoordinatorRecordHelpers.newOffsetCommitRecord(COMMITTING, SteppedGroups.TOPIC, 0, offset));
         groups.replicate();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.regent.broker.metadata.MetadataCache;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -362,7 +363,8 @@ class LocalGroupCoordinatorTest {
                         dir, PATIENT_COMMIT_TIMEOUT_MS, Map.of("group.coordinator.append.linger.ms", "600000")),
                 partitions,
                 new Metrics(),
-                new MetricsRegistry());
+                new MetricsRegistry(),
+                GroupContext.of(new MetadataCache()));
         coordinator.start(() -> 2);
         for (String group : List.of("a", "b")) {
             TopicPartition partition = new TopicPartition(PARTITION.topic(), coordinator.partitionFor(group));
@@ -523,7 +525,8 @@ class LocalGroupCoordinatorTest {
                         dir, PATIENT_COMMIT_TIMEOUT_MS, Map.of("offsets.retention.check.interval.ms", "20")),
                 partitions,
                 new Metrics(),
-                new MetricsRegistry());
+                new MetricsRegistry(),
+                GroupContext.of(new MetadataCache()));
         coordinator.start(() -> 1);
         lead(1);
         awaitLoaded();
@@ -594,7 +597,12 @@ class LocalGroupCoordinatorTest {
 
     private LocalGroupCoordinator newCoordinator(int partitionCount, int commitTimeoutMs) {
         LocalGroupCoordinator created = new LocalGroupCoordinator(
-                1, LoggedPartitions.config(dir, commitTimeoutMs), partitions, new Metrics(), new MetricsRegistry());
+                1,
+                LoggedPartitions.config(dir, commitTimeoutMs),
+                partitions,
+                new Metrics(),
+                new MetricsRegistry(),
+                GroupContext.of(new MetadataCache()));
         created.start(() -> partitionCount);
         return created;
     }

@@ -3,9 +3,31 @@ package io.regent.broker.group;
 import static io.regent.broker.group.LocalGroupCoordinatorTest.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.UnannouncedTopics;
+import io.regent.kafka4.common.message.JoinGroupRequestData;
+import io.regent.kafka4.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
+import io.regent.kafka4.common.message.JoinGroupRequestData.JoinGroupRequestProtocolCollection;
+import io.regent.kafka4.common.message.JoinGroupResponseData;
+import io.regent.kafka4.common.message.LeaveGroupRequestData;
+import io.regent.kafka4.common.message.LeaveGroupRequestData.MemberIdentity;
+import io.regent.kafka4.common.message.OffsetCommitRequestData;
+import io.regent.kafka4.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import io.regent.kafka4.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import io.regent.kafka4.common.message.SyncGroupRequestData;
+import io.regent.kafka4.common.message.SyncGroupResponseData;
+import io.regent.kafka4.common.message.TxnOffsetCommitRequestData;
+import io.regent.kafka4.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import io.regent.kafka4.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -15,38 +37,23 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.JoinGroupRequestData;
-import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
-import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocolCollection;
-import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.message.LeaveGroupRequestData;
-import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetDeleteRequestData;
-import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
-import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.SyncGroupRequestData;
-import org.apache.kafka.common.message.SyncGroupResponseData;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.coordinator.group.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
@@ -67,6 +74,8 @@ final class SteppedGroups implements AutoCloseable {
 
     final FakeTime time = new FakeTime(1_700_000_000_000L);
     final LoggedPartitions partitions;
+    final MetadataCache metadata = new MetadataCache();
+    final GroupMemory.Budget budget = new GroupMemory.Budget(1_000_000, new AtomicLong());
     private final Deque<CoordinatorEvent> events = new ArrayDeque<>();
     private final List<TimerTask> timeouts = new ArrayList<>();
     private final GroupPartition.Environment environment;
@@ -82,17 +91,31 @@ final class SteppedGroups implements AutoCloseable {
         partitions = new LoggedPartitions(dir, logSettings);
         partitions.replicating = false;
         Metrics metrics = new Metrics();
-        Map<String, String> settings =
-                Map.of("offsets.retention.minutes", "1", "offsets.retention.check.interval.ms", "" + CLEAN_UP_MS);
+        Map<String, String> settings = Map.of(
+                "offsets.retention.minutes",
+                "1",
+                "offsets.retention.check.interval.ms",
+                "" + CLEAN_UP_MS,
+                "group.consumer.assignment.interval.ms",
+                "0");
+        AbstractConfig config = LoggedPartitions.config(dir, COMMIT_TIMEOUT_MS, settings);
+        GroupContext context =
+                new GroupContext(metadata, new UnannouncedTopics(metadata, List.of(TOPIC)), Optional.empty());
         environment = new GroupPartition.Environment(
-                new GroupCoordinatorConfig(LoggedPartitions.config(dir, COMMIT_TIMEOUT_MS, settings)),
+                new GroupCoordinatorConfig(config),
                 (short) -1,
                 partitions,
                 new Events(),
                 new Timeouts(),
-                time,
-                new GroupMetrics(new MetricsRegistry(), metrics),
-                new GroupCoordinatorRuntimeMetrics(metrics));
+                new Clock(),
+                new GroupMetrics(new MetricsRegistry()),
+                new GroupCoordinatorRuntimeMetrics(metrics),
+                GroupSettings.of(config),
+                context,
+                new GroupTopics(context),
+                budget,
+                MoreExecutors.newDirectExecutorService());
+        metadata.addListener((now, deleted) -> groups.topicsChanged());
         elect();
         load();
     }
@@ -122,6 +145,10 @@ final class SteppedGroups implements AutoCloseable {
         resign();
         elect();
         load();
+    }
+
+    GroupPartition partition() {
+        return groups;
     }
 
     PartitionLog log() {
@@ -179,7 +206,7 @@ final class SteppedGroups implements AutoCloseable {
                                         .setCommittedOffset(offset))
                                 .toList())));
         return errorOf(
-                groups.commit(shard -> shard.commitOffset(context(ApiKeys.OFFSET_COMMIT), request)),
+                groups.commit(shard -> shard.commitOffset(Relocated.context(context(ApiKeys.OFFSET_COMMIT)), request)),
                 GroupErrors::ofCommit);
     }
 
@@ -194,7 +221,8 @@ final class SteppedGroups implements AutoCloseable {
                                 .setCommittedOffset(offset)))));
         return errorOf(
                 groups.commitInTransaction(
-                        shard -> shard.commitTransactionalOffset(context(ApiKeys.TXN_OFFSET_COMMIT), request),
+                        shard -> shard.commitTransactionalOffset(
+                                Relocated.context(context(ApiKeys.TXN_OFFSET_COMMIT)), request),
                         new ProducerIdAndEpoch(producerId, (short) 0),
                         partitions.verify(ID, producerId)),
                 GroupErrors::ofCommit);
@@ -224,7 +252,10 @@ final class SteppedGroups implements AutoCloseable {
                 .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
                 .setProtocols(protocols);
         CompletableFuture<JoinGroupResponseData> response = new CompletableFuture<>();
-        var unused = groups.change(shard -> shard.classicGroupJoin(context(ApiKeys.JOIN_GROUP), request, response))
+        var unused = groups.changeAsClassic(
+                        group,
+                        shard -> shard.classicGroupJoin(
+                                Relocated.context(context(ApiKeys.JOIN_GROUP)), request, response, true))
                 .exceptionally(failure -> {
                     response.complete(new JoinGroupResponseData()
                             .setErrorCode(GroupErrors.of("JoinGroup", failure).code()));
@@ -241,7 +272,10 @@ final class SteppedGroups implements AutoCloseable {
                 .setMemberId(member.memberId())
                 .setGenerationId(member.generationId());
         CompletableFuture<SyncGroupResponseData> response = new CompletableFuture<>();
-        return groups.change(shard -> shard.classicGroupSync(context(ApiKeys.SYNC_GROUP), request, response))
+        return groups.changeAsClassic(
+                        group,
+                        shard -> shard.classicGroupSync(
+                                Relocated.context(context(ApiKeys.SYNC_GROUP)), request, response))
                 .thenCompose(accepted -> response)
                 .handle((synced, failure) ->
                         failure == null ? Errors.forCode(synced.errorCode()) : GroupErrors.ofSync(failure));
@@ -251,7 +285,8 @@ final class SteppedGroups implements AutoCloseable {
         var request = new LeaveGroupRequestData()
                 .setGroupId(group)
                 .setMembers(List.of(new MemberIdentity().setMemberId(member.memberId())));
-        now(groups.change(shard -> shard.classicGroupLeave(context(ApiKeys.LEAVE_GROUP), request)));
+        now(groups.changeAsClassic(
+                group, shard -> shard.classicGroupLeave(Relocated.context(context(ApiKeys.LEAVE_GROUP)), request)));
     }
 
     Errors deleteGroup(String group) {
@@ -301,6 +336,28 @@ final class SteppedGroups implements AutoCloseable {
     @Override
     public void close() throws Exception {
         partitions.close();
+    }
+
+    private final class Clock implements io.regent.kafka4.common.utils.Time {
+        @Override
+        public long milliseconds() {
+            return time.milliseconds();
+        }
+
+        @Override
+        public long nanoseconds() {
+            return time.nanoseconds();
+        }
+
+        @Override
+        public void sleep(long ms) {
+            time.sleep(ms);
+        }
+
+        @Override
+        public void waitObject(Object monitor, Supplier<Boolean> condition, long deadlineMs) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     private final class Events implements CoordinatorEventProcessor {

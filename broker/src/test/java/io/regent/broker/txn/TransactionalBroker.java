@@ -8,6 +8,7 @@ import io.regent.broker.api.records.ProduceHandler;
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.api.txn.TxnOffsetCommitHandler;
+import io.regent.broker.group.GroupContext;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.ReplicaOffsetsTopic;
 import io.regent.broker.log.PartitionLog;
@@ -91,7 +92,8 @@ final class TransactionalBroker implements AutoCloseable {
                 config,
                 new ReplicaOffsetsTopic(replicas.partitions(), replicas.appends()),
                 metrics,
-                new MetricsRegistry());
+                new MetricsRegistry(),
+                GroupContext.of(new MetadataCache()));
         groups.start(() -> 1);
         transactions = new TransactionCoordinator(
                 config,

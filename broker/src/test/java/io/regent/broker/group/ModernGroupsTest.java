@@ -1,0 +1,300 @@
+package io.regent.broker.group;
+
+import static io.regent.broker.group.LocalGroupCoordinatorTest.context;
+import static io.regent.broker.group.SteppedGroups.TOPIC;
+import static io.regent.broker.group.SteppedGroups.now;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
+import io.regent.broker.log.LogScan;
+import io.regent.kafka4.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
+import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
+import io.regent.kafka4.common.message.ConsumerGroupHeartbeatResponseData;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
+import io.regent.kafka4.server.common.ApiMessageAndVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
+import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.UpdateMetadataRequest;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How the runtime writes, replicates and loads groups of the consumer protocol. */
+class ModernGroupsTest {
+    private static final String GROUP = "g";
+    private static final Uuid TOPIC_ID = new Uuid(7, 7);
+    private static final int LEAVE_EPOCH = -1;
+
+    @TempDir
+    Path dir;
+
+    @AutoClose
+    private SteppedGroups groups;
+
+    @BeforeEach
+    void start() {
+        groups = new SteppedGroups(dir.resolve("first"));
+        announce(2, 1, 2);
+    }
+
+    @Test
+    void aMemberLearnsItsAssignmentOnlyWhenThatIsReplicated() {
+        var joined = heartbeat(joining(GROUP, "a"));
+        assertThat(joined).isNotDone();
+        groups.replicate();
+        assertThat(partitionsOf(now(joined))).containsExactly(0, 1);
+    }
+
+    @Test
+    void aStableGroupDoesNotWaitForTheRecordsOfAnother() {
+        int epoch = join(GROUP, "a").memberEpoch();
+        var other = heartbeat(joining("other", "b"));
+
+        assertThat(now(heartbeat(of(GROUP, "a", epoch))).memberEpoch()).isEqualTo(epoch);
+        groups.expire(SteppedGroups.COMMIT_TIMEOUT_MS);
+        assertThat(errorOf(other)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    }
+
+    @Test
+    void aNewCoordinatorWaitsForLoadedRecordsThatAreNotReplicated() {
+        int epoch = join(GROUP, "a").memberEpoch();
+        var refused = heartbeat(joining("other", "b"));
+        groups.reload();
+        assertThat(errorOf(refused)).isEqualTo(Errors.NOT_COORDINATOR);
+
+        var loaded = heartbeat(of("other", "b", epoch));
+        assertThat(now(heartbeat(of(GROUP, "a", epoch))).memberEpoch()).isEqualTo(epoch);
+        assertThat(loaded).isNotDone();
+        groups.replicate();
+        assertThat(now(loaded).memberEpoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void theAssignmentFollowsTheTopicButNotTheDeathOfABroker() {
+        int epoch = join(GROUP, "a").memberEpoch();
+        announce(2, 1);
+        assertThat(now(heartbeat(of(GROUP, "a", epoch))).memberEpoch()).isEqualTo(epoch);
+
+        announce(3, 1);
+        assertThat(partitionsOf(replicated(heartbeat(of(GROUP, "a", epoch))))).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aRegularExpressionIsMatchedInTheBackground() {
+        int epoch = replicated(heartbeat(
+                        joining(GROUP, "a").setSubscribedTopicNames(List.of()).setSubscribedTopicRegex("ev.*")))
+                .memberEpoch();
+        assertThat(partitionsOf(replicated(heartbeat(of(GROUP, "a", epoch))))).containsExactly(0, 1);
+    }
+
+    @Test
+    void aStartingBrokerLoadsUntilAllAssignedPartitionsAreAnnounced() throws Exception {
+        int epoch = join(GROUP, "a").memberEpoch();
+        startAnotherBrokerWith(log());
+        assertThat(errorOf(heartbeat(of(GROUP, "a", epoch)))).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        announce(1, 1, 2);
+        assertThat(errorOf(heartbeat(of(GROUP, "a", epoch)))).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+
+        announce(2, 1, 2);
+
+        assertThat(now(heartbeat(of(GROUP, "a", epoch))).memberEpoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aDowngradeThatTheLogRefusesLeavesTheGroupAsItWas() {
+        upgradeClassicGroup();
+        groups.partitions.loseLeadership(SteppedGroups.ID);
+
+        assertThat(errorOf(heartbeat(of(GROUP, "a", LEAVE_EPOCH)))).isEqualTo(Errors.NOT_COORDINATOR);
+
+        assertThat(describe().members()).hasSize(2);
+    }
+
+    /** The loader has read the log up to some point when the cleaner compacts the rest. */
+    @Test
+    void aLoadThatOverlapsCompactionGivesTheSameGroup() throws Exception {
+        replicated(groups.commit(GROUP, 0, 42));
+        upgradeClassicGroup();
+        replicated(heartbeat(of(GROUP, "a", LEAVE_EPOCH)));
+        join(GROUP, "b");
+        DescribedGroup expected = describe();
+        List<CoordinatorRecord> all = log();
+        List<?> keys = Lists.transform(all, CoordinatorRecord::key);
+        for (int read : IntStream.range(0, all.size()).toArray()) {
+            startAnotherBrokerWith(IntStream.range(0, all.size())
+                    .filter(i -> i < read || keys.lastIndexOf(keys.get(i)) == i)
+                    .mapToObj(all::get)
+                    .toList());
+            announce(2, 1, 2);
+            assertThat(describe().members())
+                    .as("after %d records", read)
+                    .hasSize(2)
+                    .hasSameElementsAs(expected.members());
+            assertThat(describe().groupEpoch()).isEqualTo(expected.groupEpoch());
+            assertThat(groups.offsets(GROUP)).isEqualTo(Map.of(0, 42L));
+        }
+    }
+
+    @Test
+    void recordsThatAnOlderBrokerHasSupersededAreDeleted() throws IOException {
+        join(GROUP, "a");
+        groups.write(CoordinatorRecord.record(
+                new GroupMetadataKey().setGroup(GROUP),
+                new ApiMessageAndVersion(new GroupMetadataValue().setProtocolType("consumer"), (short) 3)));
+
+        groups.reload();
+
+        assertThat(groups.states()).isEqualTo(Map.of(GROUP, "Empty"));
+        assertThat(log().stream()
+                        .collect(Collectors.toMap(CoordinatorRecord::key, each -> each, (first, last) -> last))
+                        .values())
+                .filteredOn(each -> each.value() != null)
+                .extracting(CoordinatorRecord::key)
+                .containsExactly(new GroupMetadataKey().setGroup(GROUP));
+    }
+
+    @Test
+    void anEmptyGroupExpiresUnlessACommitIsBeingReplicated() {
+        for (String group : List.of(GROUP, "unused")) {
+            join(group, "a");
+            replicated(heartbeat(of(group, "a", LEAVE_EPOCH)));
+        }
+        var commit = groups.commit(GROUP, 0, 1);
+
+        groups.cleanUp();
+
+        assertThat(groups.states()).containsOnlyKeys(GROUP);
+        assertThat(replicated(commit)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aFullBudgetRefusesNewMembersAndLetsOthersLeave() {
+        join(GROUP, "a");
+        groups.budget.usedBytes().addAndGet(groups.budget.maxBytes());
+
+        assertThat(errorOf(heartbeat(joining(GROUP, "b")))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        replicated(heartbeat(of(GROUP, "a", LEAVE_EPOCH)));
+        assertThat(groups.deleteGroup(GROUP)).isEqualTo(Errors.NONE);
+        assertThat(groups.budget.usedBytes()).hasValue(groups.budget.maxBytes());
+    }
+
+    @Test
+    void classicGroupsWriteOnlyWhatOldBrokersRead() throws IOException {
+        replicated(groups.commit(GROUP, 0, 1));
+        replicated(groups.commitInTransaction(5, GROUP, 1, 1));
+        replicated(groups.sync(GROUP, now(groups.join(GROUP, "classic"))));
+
+        assertThat(log())
+                .extracting(each -> each.key().apiKey() + ":" + each.value().version())
+                .containsOnly("1:3", "2:3");
+    }
+
+    private void upgradeClassicGroup() {
+        replicated(groups.sync(GROUP, now(groups.join(GROUP, "classic"))));
+        join(GROUP, "a");
+    }
+
+    private void startAnotherBrokerWith(List<CoordinatorRecord> log) throws Exception {
+        groups.close();
+        groups = new SteppedGroups(Files.createTempDirectory(dir, "broker"));
+        groups.write(log.toArray(CoordinatorRecord[]::new));
+        groups.replicate();
+        groups.reload();
+    }
+
+    private List<CoordinatorRecord> log() throws IOException {
+        List<CoordinatorRecord> all = new ArrayList<>();
+        new LogScan(groups::log, 1 << 20)
+                .next()
+                .records()
+                .forEach(each -> all.add(new GroupCoordinatorRecordSerde().deserialize(each.key(), each.value())));
+        return all;
+    }
+
+    /** Each partition is on brokers 1 and 2, and each broker is in a rack of its own. */
+    private void announce(int partitions, int... live) {
+        groups.metadata.update(new UpdateMetadataRequest.Builder(
+                        ApiKeys.UPDATE_METADATA.latestVersion(),
+                        1,
+                        1,
+                        1,
+                        IntStream.range(0, partitions)
+                                .mapToObj(number -> new UpdateMetadataPartitionState()
+                                        .setTopicName(TOPIC)
+                                        .setPartitionIndex(number)
+                                        .setLeader(1)
+                                        .setReplicas(List.of(1, 2))
+                                        .setIsr(Ints.asList(live)))
+                                .toList(),
+                        IntStream.of(live)
+                                .mapToObj(id ->
+                                        new UpdateMetadataBroker().setId(id).setRack("rack-" + id))
+                                .toList(),
+                        Map.of(TOPIC, TOPIC_ID))
+                .build());
+        groups.expire(GroupPartition.TOPICS_CHECK_MS);
+    }
+
+    private static ConsumerGroupHeartbeatRequestData of(String group, String member, int epoch) {
+        return new ConsumerGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId(member)
+                .setMemberEpoch(epoch);
+    }
+
+    private static ConsumerGroupHeartbeatRequestData joining(String group, String member) {
+        return of(group, member, 0)
+                .setRebalanceTimeoutMs(60_000)
+                .setSubscribedTopicNames(List.of(TOPIC))
+                .setTopicPartitions(List.of());
+    }
+
+    private ConsumerGroupHeartbeatResponseData join(String group, String member) {
+        return replicated(heartbeat(joining(group, member)));
+    }
+
+    private CompletableFuture<ConsumerGroupHeartbeatResponseData> heartbeat(ConsumerGroupHeartbeatRequestData request) {
+        return groups.partition()
+                .change(
+                        request.groupId(),
+                        shard -> shard.consumerGroupHeartbeat(
+                                Relocated.context(context(ApiKeys.CONSUMER_GROUP_HEARTBEAT)), request));
+    }
+
+    private DescribedGroup describe() {
+        return now(groups.partition().read(shard -> shard.consumerGroupDescribe(List.of(GROUP), GroupPartition.LATEST)))
+                .getFirst();
+    }
+
+    private <T> T replicated(CompletableFuture<T> response) {
+        groups.replicate();
+        return now(response);
+    }
+
+    private static Errors errorOf(CompletableFuture<?> response) {
+        return GroupErrors.of("a heartbeat", response.exceptionNow());
+    }
+
+    private static List<Integer> partitionsOf(ConsumerGroupHeartbeatResponseData response) {
+        return response.assignment().topicPartitions().getFirst().partitions().stream()
+                .sorted()
+                .toList();
+    }
+}

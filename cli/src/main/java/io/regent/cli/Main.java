@@ -1,17 +1,23 @@
 package io.regent.cli;
 
 import io.regent.broker.StartupException;
+import io.regent.cli.common.CheckedOutput;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
 import io.regent.cli.common.Mistakes;
 import io.regent.cli.common.Terminal;
 import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine;
@@ -35,11 +41,24 @@ public final class Main {
 
     public static void main(String[] arguments) {
         Logging.configure(arguments);
+        System.exit(runOnStreams(arguments, new FileOutputStream(FileDescriptor.out), System.err));
+    }
+
+    /** As {@link #run}, but a command also fails if its output could not be written. */
+    static int runOnStreams(String[] arguments, OutputStream standardOutput, OutputStream standardError) {
+        CheckedOutput checked = new CheckedOutput(standardOutput);
         Charset charset = Charset.forName(System.getProperty("stdout.encoding", "UTF-8"));
         // Flush each line: commands that start a node wait for its line, and a benchmark reports progress for minutes.
-        PrintWriter out = new PrintWriter(System.out, true, charset);
-        PrintWriter err = new PrintWriter(System.err, true, charset);
-        System.exit(run(arguments, out, err));
+        PrintWriter out = new PrintWriter(checked, true, charset);
+        PrintWriter err = new PrintWriter(standardError, true, charset);
+        int exitCode = run(arguments, out, err);
+        Optional<IOException> failure = checked.failure();
+        if (failure.isPresent()) {
+            err.println(
+                    "regent: cannot write to standard output: " + failure.get().getMessage());
+            return FAILURE;
+        }
+        return exitCode;
     }
 
     /** Runs one command and returns its exit code. Never throws. */

@@ -19,9 +19,9 @@ class LayersTest {
                         "io.regent.cli.cluster",
                         "io.regent.cli.check",
                         "io.regent.cli.operations",
+                        "io.regent.cli.client",
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
-                        "io.regent.cli.client",
                         "io.regent.cli.container",
                         "io.regent.cli")
                 .check(classes);

@@ -106,7 +106,7 @@ final class LeaderAndIsrRules {
         if (!live.isEmpty()) {
             builder.warnOfPartition("Partition " + partition + " waits for its suspected leader, broker "
                     + state.leader() + ", because the brokers " + live + " may lack records or cannot be reached."
-                    + " An unclean election ends the wait, and may lose records.");
+                    + " An unclean election (regent replicas elect --unclean) ends the wait, and may lose records.");
         }
     }
 

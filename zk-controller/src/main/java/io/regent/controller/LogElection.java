@@ -187,7 +187,7 @@ final class LogElection {
 
     private void warnOfWait(String condition) {
         builder.warnOfPartition("Partition " + partition + " has no leader until " + condition
-                + ". An unclean election ends the wait, and may lose records.");
+                + ". An unclean election (regent replicas elect --unclean) ends the wait, and may lose records.");
     }
 
     private void warnOfUnseen(int winner, Replicas unseen) {

@@ -93,14 +93,14 @@ final class DataChecks {
                     "Let the reassignment finish first, so that only one thing changes at a time."));
         }
         if (!throttled.isEmpty()) {
-            findings.add(
-                    Findings.ofKey(
-                            "throttle-set",
-                            Level.WARNING,
-                            THROTTLED_REPLICAS.getFirst(),
-                            "Replication is throttled for these topics, which also slows replicas that catch up after a restart: "
-                                    + Findings.some(throttled) + ".",
-                            "When no reassignment needs the throttle, remove it with kafka-reassign-partitions.sh --verify or kafka-configs.sh."));
+            findings.add(Findings.ofKey(
+                    "throttle-set",
+                    Level.WARNING,
+                    THROTTLED_REPLICAS.getFirst(),
+                    "Replication is throttled for these topics, which also slows replicas that catch up after a restart: "
+                            + Findings.some(throttled) + ".",
+                    "When no reassignment needs the throttle, remove it with \"regent topic alter TOPIC --delete-config "
+                            + String.join(",", THROTTLED_REPLICAS) + " --execute\"."));
         }
         return findings;
     }

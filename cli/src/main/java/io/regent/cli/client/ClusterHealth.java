@@ -7,9 +7,9 @@ import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,8 +18,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /**
  * The brokers and partitions of a cluster, as one broker reports them. Immutable.
@@ -33,37 +39,95 @@ record ClusterHealth(
         List<Integer> live,
         SortedSet<Integer> down,
         SortedMap<Integer, String> unreachable,
+        List<DiskFailure> disks,
         PartitionHealth partitions) {
 
-    /** @throws CommandFailure if no broker responds */
-    static ClusterHealth read(Destination destination, Duration timeout) {
+    /**
+     * @param topics reads the metadata of the topics to check
+     * @throws CommandFailure if no broker responds
+     */
+    static ClusterHealth read(Destination destination, Duration timeout, Function<Contact, MetadataResponse> topics) {
+        MetadataResponse metadata;
         try (Contact contact = Contact.first(destination, timeout)) {
-            MetadataResponse metadata = contact.metadata();
-            Map<Node, CompletableFuture<Void>> probes = Maps.toMap(
-                    metadata.brokers(),
-                    broker -> Background.start(
-                                    () -> Contact.open(Contact.addressOf(broker), destination.settings(), timeout))
-                            .thenAccept(Contact::close)
-                            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
-            List<Integer> live =
-                    metadata.brokers().stream().map(Node::id).sorted().toList();
-            NavigableSet<Integer> down = new TreeSet<>();
-            destination
-                    .local()
-                    .ifPresent(local -> down.addAll(local.state().brokerPorts().keySet()));
-            metadata.topicMetadata()
-                    .forEach(
-                            topic -> topic.partitionMetadata().forEach(partition -> down.addAll(partition.replicaIds)));
-            live.forEach(down::remove);
-            SortedMap<Integer, String> unreachable = new TreeMap<>();
-            probes.forEach((broker, probe) -> Background.failureOf(probe)
-                    .ifPresent(
-                            reason -> unreachable.put(broker.id(), Contact.addressOf(broker) + " (" + reason + ")")));
-            PartitionHealth partitions = PartitionHealth.read(
-                    contact, metadata.topicMetadata(), Sets.difference(Set.copyOf(live), unreachable.keySet()));
-            return new ClusterHealth(
-                    Optional.ofNullable(metadata.controller()).map(Node::id), live, down, unreachable, partitions);
+            metadata = topics.apply(contact);
         }
+        Map<Integer, Node> live = new TreeMap<>(metadata.brokersById());
+        Optional<Integer> controller =
+                Optional.ofNullable(metadata.controller()).map(Node::id);
+        List<PartitionMetadata> partitions = metadata.topicMetadata().stream()
+                .sorted(Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::topic))
+                .flatMap(topic ->
+                        topic.partitionMetadata().stream().sorted(Comparator.comparing(PartitionMetadata::partition)))
+                .toList();
+        Set<Integer> storing = partitions.stream()
+                .flatMap(partition -> partition.replicaIds.stream())
+                .collect(Collectors.toSet());
+        SortedSet<Integer> down = new TreeSet<>(storing);
+        destination
+                .local()
+                .ifPresent(local -> down.addAll(local.state().brokerPorts().keySet()));
+        down.removeAll(live.keySet());
+
+        var caps = Maps.toMap(live.keySet(), id -> capsMinIsr(live.get(id), destination, timeout));
+        SortedMap<Integer, String> unreachable = new TreeMap<>();
+        caps.forEach((id, probe) -> Background.failureOf(probe)
+                .ifPresent(reason -> unreachable.put(id, Contact.addressOf(live.get(id)) + " (" + reason + ")")));
+        Map<Integer, BrokerDetails> reached = Maps.toMap(
+                Sets.difference(live.keySet(), unreachable.keySet()),
+                id -> new BrokerDetails(live.get(id), destination.settings()));
+        var serving = new PartitionHealth.Serving(
+                reached.keySet(),
+                Sets.filter(reached.keySet(), id -> !caps.get(id).join()));
+
+        var directories = Maps.toMap(
+                Sets.intersection(reached.keySet(), storing),
+                id -> reached.get(id).directories());
+        PartitionHealth judged = judge(partitions, serving, reached, controller);
+        List<DiskFailure> disks = directories.keySet().stream()
+                .flatMap(id -> DiskFailure.of(id, directories.get(id).join(), partitions).stream())
+                .toList();
+        return new ClusterHealth(controller, List.copyOf(live.keySet()), down, unreachable, disks, judged);
+    }
+
+    /** Fails if the broker does not respond at its advertised address. */
+    private static CompletableFuture<Boolean> capsMinIsr(Node broker, Destination destination, Duration timeout) {
+        return Background.start(() -> {
+                    try (Contact contact = Contact.open(Contact.addressOf(broker), destination.settings(), timeout)) {
+                        return contact.probe().capsMinIsr();
+                    }
+                })
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Reads {@code min.insync.replicas} from the leaders, since each broker may have another default. */
+    private static PartitionHealth judge(
+            List<PartitionMetadata> partitions,
+            PartitionHealth.Serving serving,
+            Map<Integer, BrokerDetails> brokers,
+            Optional<Integer> controller) {
+        Map<Integer, Set<String>> doubtful = partitions.stream()
+                .filter(serving::mayRefuseWrites)
+                .collect(Collectors.groupingBy(
+                        partition -> partition.leaderId.orElseThrow(),
+                        Collectors.mapping(PartitionMetadata::topic, Collectors.toSet())));
+        var minIsr = Maps.toMap(doubtful.keySet(), id -> brokers.get(id).minIsr(List.copyOf(doubtful.get(id))));
+        Map<TopicPartition, List<Integer>> adding = controller
+                .filter(id -> partitions.stream().anyMatch(serving::lacksReplicas))
+                .map(brokers::get)
+                .map(broker -> broker.addingReplicas().join())
+                .orElse(Map.of());
+        return PartitionHealth.of(
+                partitions,
+                serving,
+                partition -> partition.leaderId.map(id -> minIsr.get(id).join().get(partition.topic())),
+                adding);
+    }
+
+    List<String> warnings() {
+        return Stream.concat(
+                        disks.stream().filter(disk -> !disk.isProblem()).map(DiskFailure::clause),
+                        partitions.warnings().stream())
+                .toList();
     }
 
     List<String> problems() {
@@ -76,6 +140,7 @@ record ClusterHealth(
         }
         unreachable.forEach(
                 (id, reason) -> problems.add("cannot reach broker " + id + " at its advertised address " + reason));
+        disks.stream().filter(DiskFailure::isProblem).forEach(disk -> problems.add(disk.clause()));
         problems.addAll(partitions.problems());
         return problems;
     }
@@ -87,6 +152,14 @@ record ClusterHealth(
     }
 
     Map<String, Object> brokers() {
-        return ImmutableMap.of("live", live, "down", down, "unreachable", unreachable.keySet());
+        return ImmutableMap.of(
+                "live",
+                live,
+                "down",
+                down,
+                "unreachable",
+                unreachable.keySet(),
+                "failedDirectories",
+                disks.stream().map(DiskFailure::document).toList());
     }
 }

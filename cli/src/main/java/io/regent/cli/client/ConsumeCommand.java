@@ -4,9 +4,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
+import io.regent.cli.common.Shell;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,10 +20,10 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
@@ -63,12 +64,25 @@ public final class ConsumeCommand implements Runnable {
     private String group;
 
     @Option(
-            names = {"-o", "--offset"},
-            paramLabel = "OFFSET",
-            converter = StartOffset.Converter.class,
+            names = {"-o", "--from", "--offset"},
+            paramLabel = "POSITION",
+            converter = Position.Converter.class,
+            description = "Where to start in each partition: " + Position.FORMS
+                    + " A group takes only the first two, where it has no commit.")
+    private Position offset;
+
+    @Option(
+            names = "--until",
+            paramLabel = "POSITION",
+            converter = Position.Converter.class,
             description =
-                    "Where to start in each partition: beginning, end, an offset, or -N for the last N. A group takes only the first two, where it has no commit.")
-    private StartOffset offset;
+                    "Stop before this time or offset in each partition, or at its end, and exit. Waits for a time in the future.")
+    private Position until;
+
+    @Option(
+            names = "--committed",
+            description = "Skip the records of aborted transactions, and read only up to the first open one.")
+    private boolean committed;
 
     @Option(names = "--from-beginning", description = "The same as --offset beginning, which is the default.")
     private boolean fromBeginning;
@@ -127,13 +141,15 @@ public final class ConsumeCommand implements Runnable {
 
     @Override
     public void run() {
-        StartOffset start = start();
+        Position start = start();
         Reading.Limits limits = limits();
         Function<ConsumerRecord<byte[], byte[]>, byte[]> format = format();
         RecordOutput out = output.get();
         CountDownLatch ended = new CountDownLatch(1);
         try (ClusterClient cluster = options.connect(Objects.requireNonNullElse(timeout, RequestTimeout.DEFAULT))) {
-            List<TopicPartition> wanted = partitionsOf(cluster.topic(topic));
+            List<TopicPartition> wanted = Selection.resolve(List.of(new Selection(topic, partitions)), cluster).stream()
+                    .map(partition -> partition.topicPartition)
+                    .toList();
             Consumer<byte[], byte[]> consumer = newConsumer(cluster, start);
             try (CleanUp onSignal = new CleanUp("consume-commit", () -> stop(out, ended))) {
                 try {
@@ -150,20 +166,20 @@ public final class ConsumeCommand implements Runnable {
         out.requireNoFailure();
     }
 
-    private StartOffset start() {
+    private Position start() {
         if (fromBeginning && offset != null) {
             throw new CommandFailure("give either --from-beginning or --offset, not both");
         }
-        StartOffset start = Objects.requireNonNullElse(offset, StartOffset.BEGINNING);
+        Position start = Objects.requireNonNullElse(offset, Position.Offset.BEGINNING);
         if (group != null && group.isBlank()) {
             throw new CommandFailure("--group is empty");
         }
         if (group != null && !partitions.isEmpty()) {
             throw new CommandFailure("a group assigns the partitions itself; omit --partition or --group");
         }
-        if (group != null && start.distance() != 0) {
-            throw new CommandFailure(
-                    "a group starts at its committed offsets; omit --group, or give --offset beginning or end");
+        if (group != null && !isResetPolicy(start)) {
+            throw new CommandFailure("a group starts at its committed offsets; omit --group, or move them first with: "
+                    + Shell.regent("group reset"));
         }
         return start;
     }
@@ -172,12 +188,15 @@ public final class ConsumeCommand implements Runnable {
         if (maxRecords < 1) {
             throw new CommandFailure("--max-messages must be at least 1, not " + maxRecords);
         }
-        // Records that exist come at once, so a command that is meant to end must not wait for them forever.
-        return new Reading.Limits(
-                maxRecords,
-                exitAtEnd,
-                Optional.ofNullable(timeout)
-                        .or(() -> exitAtEnd ? Optional.of(RequestTimeout.DEFAULT) : Optional.empty()));
+        if (offset instanceof Position.At from
+                && until instanceof Position.At to
+                && from.time().isAfter(to.time())) {
+            throw new CommandFailure("--from is " + from.text() + ", which is after --until, " + to.text());
+        }
+        Optional<Position> end = Optional.ofNullable(until)
+                .filter(given -> !(exitAtEnd && given.isAfter(Instant.now())))
+                .or(() -> exitAtEnd ? Optional.of(Position.BeforeEnd.END) : Optional.empty());
+        return new Reading.Limits(maxRecords, end, Optional.ofNullable(timeout));
     }
 
     private Function<ConsumerRecord<byte[], byte[]>, byte[]> format() {
@@ -189,22 +208,23 @@ public final class ConsumeCommand implements Runnable {
         return record -> text.format(record, shown);
     }
 
-    private List<TopicPartition> partitionsOf(TopicMetadata metadata) {
-        partitions.forEach(number -> ClusterClient.requirePartition(metadata, number));
-        return metadata.partitionMetadata().stream()
-                .map(partition -> partition.topicPartition)
-                .filter(partition -> partitions.isEmpty() || partitions.contains(partition.partition()))
-                .toList();
-    }
-
-    private Consumer<byte[], byte[]> newConsumer(ClusterClient cluster, StartOffset start) {
+    private Consumer<byte[], byte[]> newConsumer(ClusterClient cluster, Position start) {
         Map<String, Object> config = cluster.config(Map.of(
-                ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MS,
-                ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, HEARTBEAT_MS,
-                ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, FETCH_WAIT_MS));
+                ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG,
+                SESSION_TIMEOUT_MS,
+                ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG,
+                HEARTBEAT_MS,
+                ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
+                FETCH_WAIT_MS,
+                ConsumerConfig.METADATA_MAX_AGE_CONFIG,
+                TopicWatch.INTERVAL.toMillis()));
+        if (committed) {
+            config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, IsolationLevel.READ_COMMITTED.toString());
+        }
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
-        config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, start.equals(StartOffset.END) ? "latest" : "earliest");
+        config.put(
+                ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, start.equals(Position.BeforeEnd.END) ? "latest" : "earliest");
         // An application's file may name its group, whose offsets only --group may move.
         config.remove(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG);
         config.compute(ConsumerConfig.GROUP_ID_CONFIG, (name, inFile) -> group);
@@ -212,28 +232,25 @@ public final class ConsumeCommand implements Runnable {
                 () -> new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
     }
 
-    private void read(
-            Consumer<byte[], byte[]> consumer, List<TopicPartition> wanted, StartOffset start, Reading reading) {
+    private void read(Consumer<byte[], byte[]> consumer, List<TopicPartition> wanted, Position start, Reading reading) {
         if (group == null) {
             consumer.assign(wanted);
         } else {
             consumer.subscribe(List.of(topic), reading);
         }
-        if (start.distance() != 0) {
-            seek(consumer, wanted, start);
+        if (!isResetPolicy(start)) {
+            start.reachedIn(LogRanges.read(consumer, wanted, Reading.REQUEST_TIMEOUT), Instant.now())
+                    .forEach(consumer::seek);
         }
-        reading.run(() -> options.warn(
-                "group " + group + " has not assigned partitions yet; it is rebalancing, or has no coordinator"));
+        reading.run(
+                new TopicWatch(consumer, topic, group == null && partitions.isEmpty()),
+                () -> options.warn("group " + group
+                        + " has not assigned partitions yet; it is rebalancing, or has no coordinator"));
     }
 
-    private static void seek(Consumer<byte[], byte[]> consumer, List<TopicPartition> wanted, StartOffset start) {
-        Map<TopicPartition, Long> starts = consumer.beginningOffsets(wanted, Reading.REQUEST_TIMEOUT);
-        Map<TopicPartition, Long> ends = consumer.endOffsets(wanted, Reading.REQUEST_TIMEOUT);
-        long highest = Collections.max(ends.values());
-        if (!start.fromEnd() && start.distance() > highest) {
-            throw new CommandFailure("--offset " + start.distance() + " is beyond the end, which is at " + highest);
-        }
-        wanted.forEach(partition -> consumer.seek(partition, start.within(starts.get(partition), ends.get(partition))));
+    /** Whether the consumer finds this position by itself, as its {@code auto.offset.reset}. */
+    private static boolean isResetPolicy(Position start) {
+        return start.equals(Position.Offset.BEGINNING) || start.equals(Position.BeforeEnd.END);
     }
 
     private CommandFailure failure(KafkaException error, Destination destination) {

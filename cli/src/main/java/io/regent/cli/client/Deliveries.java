@@ -38,7 +38,7 @@ final class Deliveries {
             written++;
         } else if (error instanceof RecordTooLargeException) {
             unacknowledged--;
-            refuse(line, "is too large for the topic's max.message.bytes");
+            refuse(line, "is too large for the topic's max.message.bytes, which counts bytes after --compression");
         } else {
             failure.complete(error);
         }

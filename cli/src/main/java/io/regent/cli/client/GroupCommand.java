@@ -8,8 +8,13 @@ import picocli.CommandLine.Spec;
 /** The {@code regent group} command: only a parent of the others. */
 @Command(
         name = "group",
-        description = "Show consumer groups, their members and their lag.",
-        subcommands = {GroupListCommand.class, GroupDescribeCommand.class})
+        description = "Show consumer groups with their lag, reset their offsets, and delete them.",
+        subcommands = {
+            GroupListCommand.class,
+            GroupDescribeCommand.class,
+            GroupResetCommand.class,
+            GroupDeleteCommand.class
+        })
 public final class GroupCommand implements Runnable {
     @Spec
     private CommandSpec spec;

@@ -21,20 +21,24 @@ import org.apache.kafka.common.TopicPartition;
 /** One consumer group with its lag, as text and as JSON. Pure. */
 record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
     private static final String NO_COMMIT = "no commit";
-    private static final Comparator<TopicPartition> BY_NAME =
-            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
     /**
      * @param committed empty if the group has not committed an offset
+     * @param start the log start offset; empty if no leader has responded
      * @param end the high watermark; empty if no leader has responded
      */
     record Progress(
             TopicPartition partition,
             Optional<Long> committed,
+            Optional<Long> start,
             Optional<Long> end,
             Optional<MemberDescription> member) {
         Optional<Long> lag() {
             return committed.flatMap(from -> end.map(to -> Math.max(0, to - from)));
+        }
+
+        Optional<Long> stored() {
+            return start.flatMap(from -> end.map(to -> Math.max(0, to - from)));
         }
     }
 
@@ -49,6 +53,7 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
             ConsumerGroupDescription group,
             Map<TopicPartition, OffsetAndMetadata> commits,
             List<TopicPartition> ofItsTopics,
+            Map<TopicPartition, Long> starts,
             Map<TopicPartition, Long> ends) {
         Map<TopicPartition, MemberDescription> owners = owners(group);
         return new GroupReport(
@@ -56,10 +61,11 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
                 Stream.of(commits.keySet(), owners.keySet(), ofItsTopics)
                         .flatMap(Collection::stream)
                         .distinct()
-                        .sorted(BY_NAME)
+                        .sorted(Selection.BY_NAME)
                         .map(partition -> new Progress(
                                 partition,
                                 Optional.ofNullable(commits.get(partition)).map(OffsetAndMetadata::offset),
+                                Optional.ofNullable(starts.get(partition)),
                                 Optional.ofNullable(ends.get(partition)),
                                 Optional.ofNullable(owners.get(partition))))
                         .toList());
@@ -81,8 +87,39 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
                 : lags.stream().map(Optional::orElseThrow).reduce(Long::sum);
     }
 
+    /**
+     * The records in the partitions without a commit; empty if that is unknown. They are not added to the lag, since the consumers' own
+     * {@code auto.offset.reset} decides whether they will be read.
+     */
+    Optional<Long> uncommitted() {
+        return partitions.stream()
+                .filter(progress -> progress.committed().isEmpty())
+                .map(Progress::stored)
+                .reduce(Optional.of(0L), (sum, more) -> sum.flatMap(known -> more.map(added -> known + added)));
+    }
+
     String lagText() {
-        return Cells.number(lag(), committed().findAny().isPresent() ? Cells.UNKNOWN : NO_COMMIT);
+        boolean isComplete = uncommitted().equals(Optional.of(0L));
+        String rest = Cells.number(uncommitted(), Cells.UNKNOWN) + " without a commit";
+        if (committed().findAny().isEmpty()) {
+            return isComplete ? NO_COMMIT : rest;
+        }
+        return Cells.number(lag(), Cells.UNKNOWN) + (isComplete ? "" : " + " + rest);
+    }
+
+    Map<TopicPartition, Long> commits() {
+        return committed()
+                .collect(ImmutableMap.toImmutableMap(
+                        Progress::partition, progress -> progress.committed().orElseThrow()));
+    }
+
+    /** Why the coordinator would refuse to change the group's offsets; empty if the group has no members. */
+    Optional<String> whyInUse() {
+        return members()
+                .findFirst()
+                .map(first -> "group " + group.groupId() + " has "
+                        + Units.count(group.members().size(), "member") + ", such as client " + first.clientId()
+                        + " on " + host(first) + "; stop its consumers first");
     }
 
     private Stream<Progress> committed() {
@@ -132,37 +169,45 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
                 "topics",
                 topics(),
                 "lag",
-                lag());
+                lag(),
+                "uncommitted",
+                uncommitted());
     }
 
     Map<String, Object> document() {
         return ImmutableMap.of(
-                "name", group.groupId(),
-                "state", group.state().toString(),
-                "coordinator", group.coordinator().id(),
-                "lag", lag(),
+                "name",
+                group.groupId(),
+                "state",
+                group.state().toString(),
+                "coordinator",
+                group.coordinator().id(),
+                "lag",
+                lag(),
+                "uncommitted",
+                uncommitted(),
                 "members",
-                        members()
-                                .map(member -> ImmutableMap.of(
-                                        "id",
-                                        member.consumerId(),
-                                        "clientId",
-                                        member.clientId(),
-                                        "instanceId",
-                                        member.groupInstanceId(),
-                                        "host",
-                                        host(member)))
-                                .toList(),
+                members()
+                        .map(member -> ImmutableMap.of(
+                                "id",
+                                member.consumerId(),
+                                "clientId",
+                                member.clientId(),
+                                "instanceId",
+                                member.groupInstanceId(),
+                                "host",
+                                host(member)))
+                        .toList(),
                 "partitions",
-                        partitions.stream()
-                                .map(progress -> ImmutableMap.of(
-                                        "topic", progress.partition().topic(),
-                                        "partition", progress.partition().partition(),
-                                        "committedOffset", progress.committed(),
-                                        "endOffset", progress.end(),
-                                        "lag", progress.lag(),
-                                        "member", progress.member().map(MemberDescription::consumerId)))
-                                .toList());
+                partitions.stream()
+                        .map(progress -> ImmutableMap.of(
+                                "topic", progress.partition().topic(),
+                                "partition", progress.partition().partition(),
+                                "committedOffset", progress.committed(),
+                                "endOffset", progress.end(),
+                                "lag", progress.lag(),
+                                "member", progress.member().map(MemberDescription::consumerId)))
+                        .toList());
     }
 
     private Stream<MemberDescription> members() {

@@ -5,7 +5,6 @@ import io.regent.cli.common.CommandFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -55,9 +54,11 @@ final class Groups {
         Map<String, TopicMetadata> byName = topics.stream()
                 .filter(topic -> consumed.contains(topic.topic()))
                 .collect(Collectors.toMap(TopicMetadata::topic, topic -> topic));
+        var pendingStarts = cluster.offsets(byName.values(), OffsetSpec.earliest());
         // Read after the commits, so that no commit is beyond its end.
         Map<TopicPartition, Long> ends =
                 cluster.offsets(byName.values(), OffsetSpec.latest()).get();
+        Map<TopicPartition, Long> starts = pendingStarts.get();
         return ids.stream()
                 .map(id -> GroupReport.of(
                         groups.get(id),
@@ -67,17 +68,20 @@ final class Groups {
                                 .flatMap(topic -> byName.get(topic).partitionMetadata().stream())
                                 .map(partition -> partition.topicPartition)
                                 .toList(),
+                        starts,
                         ends))
                 .toList();
     }
 
-    /** Lists first, since describing an unknown group makes the brokers create the topic of offsets. */
-    private static List<String> select(ClusterClient cluster, List<String> names) {
-        SortedSet<String> all = cluster
-                .await(cluster.admin().listConsumerGroups().all(), "list the groups")
-                .stream()
+    static Set<String> names(ClusterClient cluster) {
+        return cluster.await(cluster.admin().listConsumerGroups().all(), "list the groups").stream()
                 .map(ConsumerGroupListing::groupId)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Lists first, since describing an unknown group makes the brokers create the topic of offsets. */
+    private static List<String> select(ClusterClient cluster, List<String> names) {
+        Set<String> all = names(cluster);
         for (String name : names) {
             if (!all.contains(name)) {
                 throw new CommandFailure(ClusterClient.unknown(

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "health",
         description = {
             "Check a cluster, and exit with 0 if it is healthy.",
-            "Exits with 1 if a broker is down or unreachable, there is no controller, a partition has no leader or is below"
+            "Exits with 1 if a broker is down or unreachable, a log directory with replicas has failed, there is no controller, a partition has no leader or is below"
                     + " min.insync.replicas, or a local cluster's ZooKeeper does not respond. Under-replicated partitions are only a warning."
         })
 public final class HealthCommand implements Callable<Integer> {
@@ -82,7 +82,7 @@ public final class HealthCommand implements Callable<Integer> {
                         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS));
         CompletableFuture<ClusterHealth> pending = Background.start(() -> {
                     options.requireRunning(destination);
-                    return ClusterHealth.read(destination, wait);
+                    return ClusterHealth.read(destination, wait, Contact::metadata);
                 })
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
 
@@ -95,8 +95,8 @@ public final class HealthCommand implements Callable<Integer> {
             problems.add("ZooKeeper at " + destination.local().orElseThrow().zooKeeperConnect()
                     + " does not respond, so no failover is possible");
         }
-        List<String> warnings = new ArrayList<>(
-                cluster.map(known -> known.partitions().warnings()).orElse(List.of()));
+        List<String> warnings =
+                new ArrayList<>(cluster.map(ClusterHealth::warnings).orElse(List.of()));
         if (zooKeeper.orElse(false)) {
             warnings.addAll(missingServers(destination.local().orElseThrow()));
         }

@@ -35,7 +35,7 @@ final class JsonFormat {
 
     private static final Set<String> HEADER_FIELDS = Set.of(KEY, VALUE, VALUE + BASE64);
 
-    /** The last four say where a record was read. A producer ignores them. */
+    /** The last four say where a record was read. A producer uses at most the partition. */
     private static final Set<String> FIELDS =
             Set.of(KEY, KEY + BASE64, VALUE, VALUE + BASE64, HEADERS, "topic", "partition", "offset", "timestamp");
 
@@ -112,7 +112,11 @@ final class JsonFormat {
                     text(header, KEY).orElseThrow(() -> new Message.Malformed("has a header without a \"key\"")),
                     read(header, VALUE)));
         }
-        return new Message(read(record, KEY), read(record, VALUE), headers);
+        return new Message(
+                read(record, KEY),
+                read(record, VALUE),
+                headers,
+                Optional.of(record.path("partition")).filter(JsonNode::isInt).map(JsonNode::intValue));
     }
 
     private static void requireObject(JsonNode node, Set<String> fields) throws Message.Malformed {

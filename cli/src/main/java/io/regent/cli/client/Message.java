@@ -1,6 +1,7 @@
 package io.regent.cli.client;
 
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.header.Header;
 
 /**
@@ -8,9 +9,10 @@ import org.apache.kafka.common.header.Header;
  *
  * @param key null for none, as in Kafka's clients
  * @param value null for a tombstone
+ * @param partition empty if the line names none
  */
 @SuppressWarnings("ArrayRecordComponent") // The arrays go to the producer as they are, and messages are never compared.
-record Message(byte[] key, byte[] value, List<Header> headers) {
+record Message(byte[] key, byte[] value, List<Header> headers, Optional<Integer> partition) {
 
     /** A line is not a record in the requested format. The text completes "line 3 ...". */
     static final class Malformed extends Exception {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a command has done to each of several topics or users. One failure does not hide the other results. One thread. */
+/** What a command has done to each of several topics, groups or users. One failure does not hide the other results. One thread. */
 final class Outcomes {
     private final List<String> lines = new ArrayList<>();
     private final List<Map<String, Object>> documents = new ArrayList<>();
@@ -19,7 +19,11 @@ final class Outcomes {
     }
 
     void add(String name, String status, String line, Map<String, ?> details) {
-        lines.add(line);
+        add(name, status, List.of(line), details);
+    }
+
+    void add(String name, String status, List<String> text, Map<String, ?> details) {
+        lines.addAll(text);
         documents.add(ImmutableMap.<String, Object>builder()
                 .put("name", name)
                 .put("status", status)
@@ -34,6 +38,9 @@ final class Outcomes {
 
     /** Returns the exit code. */
     int print(ClientOptions options) {
+        if (documents.stream().anyMatch(document -> document.get("status").equals(ExecuteOption.PLANNED))) {
+            lines.add(ExecuteOption.HINT);
+        }
         options.output().result(lines, Map.of(field, documents));
         failures.forEach(options::warn);
         return Output.exitCode(failures.isEmpty());

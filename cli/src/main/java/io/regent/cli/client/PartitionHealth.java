@@ -3,25 +3,21 @@ package io.regent.cli.client;
 import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import io.regent.cli.common.Units;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /**
  * The partitions that lack a leader or replicas, by name. Each is in one list only. Immutable.
  *
  * @param underMinIsr those that refuse writes with acks=all
- * @param unjudged the topics that lack replicas, and whose {@code min.insync.replicas} could not be read
+ * @param unjudged the topics that may refuse writes, and whose {@code min.insync.replicas} could not be read
  */
 record PartitionHealth(
         int total,
@@ -31,41 +27,63 @@ record PartitionHealth(
         List<String> unjudged) {
     private static final int MAX_NAMED = 5;
 
-    /** @param serving the brokers that count as leaders and as members of an ISR. A dead one may stay either until its session ends */
-    static PartitionHealth read(Contact contact, Collection<TopicMetadata> topics, Set<Integer> serving) {
-        return of(topics, serving, names -> contact.setting(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, names));
+    /**
+     * The brokers that count as leaders and as members of an ISR. A dead one may stay either until its session ends.
+     *
+     * @param uncapped those that require {@code min.insync.replicas} even of a partition with fewer replicas, as Kafka does before 3.7
+     */
+    record Serving(Set<Integer> brokers, Set<Integer> uncapped) {
+        boolean isOnline(PartitionMetadata partition, int replica) {
+            return brokers.contains(replica) && !partition.offlineReplicaIds.contains(replica);
+        }
+
+        boolean leads(PartitionMetadata partition) {
+            return partition.leaderId.filter(brokers::contains).isPresent();
+        }
+
+        List<Integer> inSync(PartitionMetadata partition) {
+            return partition.inSyncReplicaIds.stream().filter(brokers::contains).toList();
+        }
+
+        boolean lacksReplicas(PartitionMetadata partition) {
+            return leads(partition) && inSync(partition).size() < partition.replicaIds.size();
+        }
+
+        /** Whether it depends on {@code min.insync.replicas} if the partition takes writes. */
+        boolean mayRefuseWrites(PartitionMetadata partition) {
+            return lacksReplicas(partition)
+                    || partition.leaderId.filter(uncapped::contains).isPresent();
+        }
     }
 
-    /** @param minIsrOf reads {@code min.insync.replicas} of those of the given topics for which it can */
+    /**
+     * @param minIsr the setting at the leader, if it is known. It is needed only for the partitions that may refuse writes
+     * @param adding the replicas that reassignments are adding. While they are online, they do not count as missing
+     */
     static PartitionHealth of(
-            Collection<TopicMetadata> topics,
-            Set<Integer> serving,
-            Function<List<String>, Map<String, Integer>> minIsrOf) {
-        Predicate<PartitionMetadata> isLed =
-                partition -> partition.leaderId.filter(serving::contains).isPresent();
-        ToLongFunction<PartitionMetadata> inSync = partition ->
-                partition.inSyncReplicaIds.stream().filter(serving::contains).count();
-        List<PartitionMetadata> partitions = topics.stream()
-                .sorted(Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::topic))
-                .flatMap(topic ->
-                        topic.partitionMetadata().stream().sorted(Comparator.comparing(PartitionMetadata::partition)))
-                .toList();
-        // Brokers require no more in-sync replicas than a partition has replicas, so a full ISR is always enough.
-        List<PartitionMetadata> lacking = partitions.stream()
-                .filter(isLed)
-                .filter(partition -> inSync.applyAsLong(partition) < partition.replicaIds.size())
-                .toList();
-        List<String> names =
-                lacking.stream().map(PartitionMetadata::topic).distinct().toList();
-        Map<String, Integer> minIsr = minIsrOf.apply(names);
-        Predicate<PartitionMetadata> refusesWrites =
-                partition -> inSync.applyAsLong(partition) < minIsr.getOrDefault(partition.topic(), 1);
+            List<PartitionMetadata> partitions,
+            Serving serving,
+            Function<PartitionMetadata, Optional<Integer>> minIsr,
+            Map<TopicPartition, List<Integer>> adding) {
+        List<PartitionMetadata> doubtful =
+                partitions.stream().filter(serving::mayRefuseWrites).toList();
+        Predicate<PartitionMetadata> refusesWrites = partition ->
+                serving.inSync(partition).size() < minIsr.apply(partition).orElse(1);
+        Predicate<PartitionMetadata> missesReplica = partition -> partition.replicaIds.stream()
+                .filter(id -> !serving.inSync(partition).contains(id))
+                .anyMatch(id -> !serving.isOnline(partition, id)
+                        || !adding.getOrDefault(partition.topicPartition, List.of())
+                                .contains(id));
         return new PartitionHealth(
                 partitions.size(),
-                select(partitions, isLed.negate()),
-                select(lacking, refusesWrites),
-                select(lacking, refusesWrites.negate()),
-                names.stream().filter(name -> !minIsr.containsKey(name)).toList());
+                select(partitions, partition -> !serving.leads(partition)),
+                select(doubtful, refusesWrites),
+                select(doubtful, refusesWrites.negate().and(missesReplica)),
+                doubtful.stream()
+                        .filter(partition -> minIsr.apply(partition).isEmpty())
+                        .map(PartitionMetadata::topic)
+                        .distinct()
+                        .toList());
     }
 
     private static List<TopicPartition> select(

@@ -18,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -31,6 +30,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.CompressionType;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
@@ -105,6 +105,18 @@ public final class ProduceCommand implements Callable<Integer> {
     private Integer partition;
 
     @Option(
+            names = "--keep-partitions",
+            description = "With --from-json, write each record to the partition that its line names.")
+    private boolean keepPartitions;
+
+    @Option(
+            names = {"-z", "--compression"},
+            paramLabel = "CODEC",
+            description =
+                    "Compress with gzip, snappy, lz4 or zstd. The topic's limit of size then applies to the result.")
+    private CompressionType compression;
+
+    @Option(
             names = {"-Z", "--tombstone"},
             description = "Write an empty value as null, which deletes its key from a compacted topic.")
     private boolean tombstone;
@@ -132,7 +144,8 @@ public final class ProduceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Message.Parser parser = withOptions(format());
+        Message.Parser format = withOptions(format());
+        Message.Parser parser;
         Destination destination;
         Producer<byte[], byte[]> producer;
         try (ClusterClient cluster = options.connect(timeout.get())) {
@@ -140,6 +153,7 @@ public final class ProduceCommand implements Callable<Integer> {
             if (partition != null) {
                 ClusterClient.requirePartition(metadata, partition);
             }
+            parser = withinTopic(format, metadata.partitionMetadata().size());
             destination = cluster.destination();
             producer = newProducer(cluster);
         }
@@ -169,6 +183,10 @@ public final class ProduceCommand implements Callable<Integer> {
         if (key != null && (hasKey || fromJson)) {
             throw new CommandFailure("give either one key with --key, or keys in the lines, not both");
         }
+        if (keepPartitions && (!fromJson || partition != null)) {
+            throw new CommandFailure(
+                    "--keep-partitions takes the partitions from the JSON; give --from-json, and omit --partition");
+        }
         return fromJson ? JsonFormat.parser() : new TextFormat(parseHeaders, hasKey, separator)::parse;
     }
 
@@ -184,7 +202,23 @@ public final class ProduceCommand implements Callable<Integer> {
                     common.isEmpty()
                             ? message.headers()
                             : Stream.concat(message.headers().stream(), common.stream())
-                                    .toList());
+                                    .toList(),
+                    keepPartitions ? message.partition() : Optional.ofNullable(partition));
+        };
+    }
+
+    /** Refuses a line without a usable partition, for which the producer would wait until its timeout. */
+    private Message.Parser withinTopic(Message.Parser format, int partitions) {
+        return line -> {
+            Message message = format.parse(line);
+            if (keepPartitions
+                    && message.partition()
+                            .filter(number -> number >= 0 && number < partitions)
+                            .isEmpty()) {
+                throw new Message.Malformed(
+                        "needs a \"partition\" from 0 to " + (partitions - 1) + ", which are those of topic " + topic);
+            }
+            return message;
         };
     }
 
@@ -208,15 +242,26 @@ public final class ProduceCommand implements Callable<Integer> {
                 cluster.contact()
                         .setting(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, List.of(topic))
                         .getOrDefault(topic, MAX_LINE_BYTES));
+        String codec = compression == null
+                ? cluster.destination()
+                        .settings()
+                        .kafka()
+                        .getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, CompressionType.NONE.name)
+                : compression.name;
+        // The producer checks a record's size before compression, so only the broker can tell whether a compressed one
+        // fits.
+        int maxRecordBytes = codec.equals(CompressionType.NONE.name) ? maxBytes : MAX_LINE_BYTES;
         int timeoutMs = (int) timeout.get().toMillis();
         Map<String, Object> config = cluster.config(Map.of(
                 ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
-                maxBytes,
+                maxRecordBytes,
                 ProducerConfig.BATCH_SIZE_CONFIG,
                 Math.min(BATCH_BYTES, maxBytes),
                 ProducerConfig.BUFFER_MEMORY_CONFIG,
-                (long) BUFFER_BYTES + maxBytes));
+                (long) BUFFER_BYTES + maxRecordBytes));
         config.putAll(Map.of(
+                ProducerConfig.COMPRESSION_TYPE_CONFIG,
+                codec,
                 ProducerConfig.ACKS_CONFIG,
                 "all",
                 ProducerConfig.LINGER_MS_CONFIG,
@@ -250,7 +295,12 @@ public final class ProduceCommand implements Callable<Integer> {
                 if (line.length > 0 || !hasFields) {
                     Message message = parser.parse(line);
                     var unused = producer.send(
-                            new ProducerRecord<>(topic, partition, message.key(), message.value(), message.headers()),
+                            new ProducerRecord<>(
+                                    topic,
+                                    message.partition().orElse(null),
+                                    message.key(),
+                                    message.value(),
+                                    message.headers()),
                             deliveries.sending(number));
                 }
             } catch (Message.Malformed e) {
@@ -289,14 +339,10 @@ public final class ProduceCommand implements Callable<Integer> {
         if (!(failure instanceof RetriableException)) {
             return Background.reason(failure);
         }
-        CompletableFuture<List<String>> problems = Background.start(() -> {
-            try (ClusterClient cluster = ClusterClient.connect(destination, DIAGNOSIS_TIMEOUT)) {
-                Set<Integer> live =
-                        cluster.contact().metadata(List.of()).brokersById().keySet();
-                return PartitionHealth.read(cluster.contact(), List.of(cluster.topic(topic)), live)
-                        .problems();
-            }
-        });
+        CompletableFuture<List<String>> problems = Background.start(
+                () -> ClusterHealth.read(destination, DIAGNOSIS_TIMEOUT, contact -> contact.metadata(List.of(topic)))
+                        .partitions()
+                        .problems());
         List<String> reasons = Background.failureOf(problems).map(List::of).orElseGet(problems::join);
         return "no acknowledgement within " + Units.duration(timeout.get()) + " (a broker may still have stored some); "
                 + (reasons.isEmpty() ? "see: " + destination.suggest("health") : String.join("; ", reasons));

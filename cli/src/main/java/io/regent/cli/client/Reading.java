@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -38,10 +39,10 @@ final class Reading implements ConsumerRebalanceListener {
     /**
      * When to stop.
      *
-     * @param atEnd after the records that the partitions have when they are assigned
+     * @param end before this position in the records that a partition has when it is assigned, or when the position's time has come
      * @param idle after this time without a record
      */
-    record Limits(long records, boolean atEnd, Optional<Duration> idle) {}
+    record Limits(long records, Optional<Position> end, Optional<Duration> idle) {}
 
     private final Consumer<byte[], byte[]> consumer;
     private final boolean inGroup;
@@ -57,6 +58,10 @@ final class Reading implements ConsumerRebalanceListener {
     private Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
     private boolean isCommitting;
     private boolean isAssigned;
+
+    /** Whether there is an end, and it is not in the future. */
+    private boolean isEnding;
+
     private long printed;
 
     Reading(
@@ -78,13 +83,19 @@ final class Reading implements ConsumerRebalanceListener {
      *
      * @param waitingForGroup is run once, if the group assigns nothing for a long time
      * @throws TimeoutException if the idle time has passed because the cluster does not respond
-     * @throws CommandFailure if the last commit fails
+     * @throws CommandFailure if the last commit fails, or the topic is deleted
      */
-    void run(Runnable waitingForGroup) {
+    void run(TopicWatch topic, Runnable waitingForGroup) {
         boolean hasWarned = false;
         try {
             while (out.isOpen() && printed < limits.records() && !isAtEnd() && !hasIdled()) {
                 poll();
+                topic.check();
+                topic.deletion().ifPresent(failure -> {
+                    // The offsets of a deleted topic cannot be committed.
+                    next.clear();
+                    throw failure;
+                });
                 if (!isAssigned && !hasWarned && idle.elapsed().compareTo(REQUEST_TIMEOUT) > 0) {
                     waitingForGroup.run();
                     hasWarned = true;
@@ -109,6 +120,8 @@ final class Reading implements ConsumerRebalanceListener {
 
     private void poll() {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+        // The poll may have assigned partitions.
+        findEnds();
         for (TopicPartition partition : consumer.assignment()) {
             print(partition, records.records(partition));
         }
@@ -130,6 +143,15 @@ final class Reading implements ConsumerRebalanceListener {
 
     private void print(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
         for (ConsumerRecord<byte[], byte[]> record : records) {
+            if (isPastEnd(partition, record)) {
+                ends.put(partition, record.offset());
+                consumer.pause(List.of(partition));
+                // The position is what a group commits, so it must not stay after records that were fetched but not
+                // printed.
+                consumer.seek(partition, record.offset());
+                next.put(partition, new OffsetAndMetadata(record.offset()));
+                return;
+            }
             if (printed == limits.records() || !out.print(format.apply(record))) {
                 next.put(partition, new OffsetAndMetadata(record.offset()));
                 return;
@@ -152,30 +174,46 @@ final class Reading implements ConsumerRebalanceListener {
         }
     }
 
+    private void findEnds() {
+        if (!isEnding && limits.end().filter(end -> !end.isAfter(Instant.now())).isPresent()) {
+            isEnding = true;
+            idle.reset().start();
+        }
+        if (isEnding && !ends.keySet().containsAll(consumer.assignment())) {
+            Set<TopicPartition> unknown = Set.copyOf(Sets.difference(consumer.assignment(), ends.keySet()));
+            ends.putAll(limits.end().orElseThrow().in(LogRanges.read(consumer, unknown, REQUEST_TIMEOUT)));
+        }
+    }
+
+    private boolean isPastEnd(TopicPartition partition, ConsumerRecord<?, ?> record) {
+        return ends.containsKey(partition)
+                ? record.offset() >= ends.get(partition)
+                : limits.end()
+                        .filter(end -> !end.isAfter(Instant.ofEpochMilli(record.timestamp())))
+                        .isPresent();
+    }
+
     private boolean isAtEnd() {
-        if (!limits.atEnd() || !isAssigned) {
-            return false;
-        }
-        if (!ends.keySet().containsAll(consumer.assignment())) {
-            ends.putAll(consumer.endOffsets(
-                    Set.copyOf(Sets.difference(consumer.assignment(), ends.keySet())), REQUEST_TIMEOUT));
-        }
-        return consumer.assignment().stream()
-                .allMatch(partition ->
-                        next.containsKey(partition) && next.get(partition).offset() >= ends.get(partition));
+        findEnds();
+        return isEnding
+                && isAssigned
+                && consumer.assignment().stream()
+                        .allMatch(partition -> next.containsKey(partition)
+                                && next.get(partition).offset() >= ends.get(partition));
     }
 
     /** Silence is a result only if the leaders respond. The time for joining a group is not silence. */
     private boolean hasIdled() {
-        if (limits.idle().isEmpty()) {
+        // Records that exist come at once, so a command that is meant to end must not wait for them forever.
+        if (limits.idle().isEmpty() && !isEnding) {
             return false;
         }
-        Duration limit = limits.idle().get();
+        Duration limit = limits.idle().orElse(RequestTimeout.DEFAULT);
         boolean isReady = isAssigned && next.keySet().containsAll(consumer.assignment());
         if (idle.elapsed().compareTo(isReady ? limit : Comparators.max(limit, REQUEST_TIMEOUT)) < 0) {
             return false;
         }
-        if (!isReady || limits.atEnd()) {
+        if (!isReady || isEnding) {
             throw new TimeoutException();
         }
         var unused = consumer.endOffsets(consumer.assignment(), REQUEST_TIMEOUT);

@@ -1,14 +1,13 @@
 package io.regent.cli.client;
 
+import io.regent.cli.common.CheckedOutput;
 import io.regent.cli.common.CommandFailure;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.nio.channels.Pipe;
 import java.nio.channels.WritableByteChannel;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -50,25 +49,11 @@ final class RecordOutput implements AutoCloseable {
             }
             return true;
         } catch (IOException e) {
-            if (!(e instanceof ClosedChannelException) && !isBrokenPipe(e)) {
+            if (!(e instanceof ClosedChannelException) && !CheckedOutput.isBrokenPipe(e)) {
                 failure = Optional.of(e);
             }
             close();
             return false;
-        }
-    }
-
-    /** The message is the only sign of EPIPE, and depends on the locale. So it is compared with that of a pipe without a reader. */
-    private static boolean isBrokenPipe(IOException error) {
-        try {
-            Pipe pipe = Pipe.open();
-            pipe.source().close();
-            try (Pipe.SinkChannel sink = pipe.sink()) {
-                sink.write(ByteBuffer.allocate(1));
-            }
-            return false;
-        } catch (IOException broken) {
-            return Objects.equals(broken.getMessage(), error.getMessage());
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -99,7 +100,7 @@ final class TextFormat {
             key = end == 0 ? null : Arrays.copyOf(rest, end);
             rest = Arrays.copyOfRange(rest, end + separator.length, rest.length);
         }
-        return new Message(key, rest, headers);
+        return new Message(key, rest, headers, Optional.empty());
     }
 
     private int endOfField(byte[] text, String field) throws Message.Malformed {

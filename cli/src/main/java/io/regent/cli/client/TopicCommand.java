@@ -8,11 +8,13 @@ import picocli.CommandLine.Spec;
 /** The {@code regent topic} command: only a parent of the others. */
 @Command(
         name = "topic",
-        description = "Create, list, describe and delete topics.",
+        description = "Create, list, describe, alter, trim and delete topics.",
         subcommands = {
             TopicCreateCommand.class,
             TopicListCommand.class,
             TopicDescribeCommand.class,
+            TopicAlterCommand.class,
+            TopicTrimCommand.class,
             TopicDeleteCommand.class
         })
 public final class TopicCommand implements Runnable {

@@ -3,13 +3,13 @@ package io.regent.cli.client;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Nearest;
 import io.regent.cli.common.Units;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -19,16 +19,17 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
-import org.apache.kafka.storage.internals.log.LogConfig;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code regent topic create}. */
 @Command(name = "create", description = "Create topics, and wait until they can be used.")
 final class TopicCreateCommand implements Callable<Integer> {
+    /** Finds the number of usable brokers in a refusal. Metadata also lists drained brokers and controller-only nodes. */
+    private static final Pattern USABLE_BROKERS = Pattern.compile("(?:available brokers: |only )([1-9]\\d*)");
+
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The topics.")
     private List<String> names;
 
@@ -76,7 +77,7 @@ final class TopicCreateCommand implements Callable<Integer> {
                             && cluster.findTopic(name).isPresent()) {
                         outcomes.add(name, "exists", "Topic " + name + " exists already, and is unchanged.", Map.of());
                     } else {
-                        outcomes.fail(name, e.getMessage() + remedy(e, cluster));
+                        outcomes.fail(name, e.getMessage() + remedy(e));
                     }
                 }
             }
@@ -94,22 +95,7 @@ final class TopicCreateCommand implements Callable<Integer> {
         count.ifPresent(value -> CommandFailure.requireWithin("--partitions", value, 1, Integer.MAX_VALUE));
         factor.ifPresent(value -> CommandFailure.requireWithin("--replication-factor", value, 1, Short.MAX_VALUE));
         return new NewTopic(name, count, factor.map(Integer::shortValue))
-                .configs(Map.copyOf(Maps.transformEntries(settings, TopicCreateCommand::withoutUnit)));
-    }
-
-    /** Brokers take times and sizes only as plain numbers. */
-    private static String withoutUnit(String key, String value) {
-        try {
-            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".ms")) {
-                return Long.toString(Units.parseDuration(value).toMillis());
-            }
-            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".bytes")) {
-                return Long.toString(Units.parseSize(value));
-            }
-            return value;
-        } catch (TypeConversionException e) {
-            throw new CommandFailure("--config " + key + ": " + e.getMessage(), e);
-        }
+                .configs(Map.copyOf(Maps.transformEntries(settings, TopicSettings::withoutUnit)));
     }
 
     private TopicMetadata awaitUsable(ClusterClient cluster, String name) {
@@ -137,18 +123,17 @@ final class TopicCreateCommand implements Callable<Integer> {
                 ImmutableMap.of("partitions", count, "replicationFactor", factor));
     }
 
-    private String remedy(CommandFailure failure, ClusterClient cluster) {
+    private String remedy(CommandFailure failure) {
         return switch (failure.getCause()) {
             case InvalidReplicationFactorException tooMany ->
-                "; start more brokers, or give --replication-factor "
-                        + cluster.contact().brokers().size();
-            case InvalidConfigurationException invalid ->
-                settings.keySet().stream()
-                        .filter(key -> failure.getMessage().contains(key)
-                                && !LogConfig.configNames().contains(key))
-                        .findFirst()
-                        .map(key -> Nearest.hint(key, LogConfig.configNames()))
-                        .orElse("");
+                "; start more brokers"
+                        + USABLE_BROKERS
+                                .matcher(failure.getMessage())
+                                .results()
+                                .findFirst()
+                                .map(usable -> ", or give --replication-factor " + usable.group(1))
+                                .orElse("");
+            case InvalidConfigurationException invalid -> TopicSettings.hint(failure, settings.keySet());
             case null, default -> "";
         };
     }

@@ -66,7 +66,7 @@ final class TopicDescribeCommand implements Runnable {
     }
 
     private static ConfigResource resource(TopicMetadata topic) {
-        return new ConfigResource(ConfigResource.Type.TOPIC, topic.topic());
+        return TopicSettings.resource(topic.topic());
     }
 
     /** A user may have the right to describe a topic, but not its settings; and brokers need ZooKeeper only for those. */

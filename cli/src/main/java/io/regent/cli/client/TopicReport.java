@@ -3,12 +3,10 @@ package io.regent.cli.client;
 import com.google.common.collect.ImmutableMap;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.common.Units;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,7 +43,7 @@ record TopicReport(
         TextTable table = new TextTable("SETTING", "VALUE", "SOURCE");
         entries()
                 .filter(entry -> allSettings || ALWAYS_SHOWN.contains(entry.name()) || !entry.isDefault())
-                .forEach(entry -> table.row(entry.name(), readable(entry), source(entry)));
+                .forEach(entry -> table.row(entry.name(), TopicSettings.readable(entry), source(entry)));
         TextTable partitions = new TextTable("PARTITION", "LEADER", "REPLICAS", "ISR", "START", "END");
         partitions()
                 .forEach(partition -> partitions.row(
@@ -110,17 +108,5 @@ record TopicReport(
             case DEFAULT_CONFIG -> "default";
             default -> "broker";
         };
-    }
-
-    /** Adds the unit to a large time or size. The largest long, which stands for "never", has too many digits to match. */
-    private static String readable(ConfigEntry entry) {
-        String value = Objects.requireNonNullElse(entry.value(), "");
-        if (value.matches("\\d{4,18}") && entry.name().endsWith(".ms")) {
-            return value + " (" + Units.duration(Duration.ofMillis(Long.parseLong(value))) + ")";
-        }
-        if (value.matches("\\d{4,18}") && entry.name().endsWith(".bytes")) {
-            return value + " (" + Units.bytes(Long.parseLong(value)) + ")";
-        }
-        return value.isEmpty() ? Cells.NONE : value;
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.cli.replicas;
 
+import io.regent.cli.client.ElectCommand;
 import io.regent.cli.common.Mistakes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,7 +17,8 @@ import picocli.CommandLine.Spec;
             PauseCommand.class,
             ResumeCommand.class,
             CancelCommand.class,
-            ReleaseCommand.class
+            ReleaseCommand.class,
+            ElectCommand.class
         })
 public final class ReplicasCommand implements Runnable {
     @Spec

@@ -290,6 +290,24 @@ class ClientCommandsTest {
     }
 
     @Test
+    void abortedRecordsAreSkippedOnRequest() throws Exception {
+        create("aborted");
+        Map<String, Object> config = new HashMap<>(cluster.clientSettings());
+        config.put("transactional.id", "aborter");
+        try (var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("aborted", new byte[] {'a'})).get();
+            producer.abortTransaction();
+        }
+        regent.produce("b\n", "aborted").exitsWith(0);
+
+        assertThat(regent.consume("aborted -e").out()).isEqualTo("a\nb\n");
+        assertThat(regent.consume("aborted --committed -n 1 --timeout 60s").out())
+                .isEqualTo("b\n");
+    }
+
+    @Test
     void aFullDiskIsAFailureAndCommitsOnlyTheLinesBeforeIt() throws Exception {
         create("full");
         regent.produce(numbers(5, ""), "full").exitsWith(0);
@@ -406,6 +424,10 @@ class ClientCommandsTest {
                 "consume t --dir DIR -g g -o 5                 | a group starts at its committed offsets",
                 "consume t --dir DIR -o first                  | is not beginning, end, an offset",
                 "consume t --dir DIR -n 0                      | at least 1",
+                "consume t --dir DIR --from 1h --until 2h      | which is after --until",
+                "group reset g --dir DIR                       | give either --to",
+                "topic trim t: --dir DIR --before end          | such as orders:0,2",
+                "topic alter t --dir DIR                       | give --config",
                 "topic create t --dir DIR -p 0                 | --partitions must be between 1",
                 "health --broker-only -b 127.0.0.1:PORT,localhost:PORT | the address of one broker"
             })

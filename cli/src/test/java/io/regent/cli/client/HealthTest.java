@@ -21,7 +21,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,11 +108,74 @@ class HealthTest {
                 List.of(inSync(0, 3, 1), inSync(1, 1, 3), inSync(2, 1, 2, 3), inSync(3, 1, 2));
 
         PartitionHealth health = PartitionHealth.of(
-                List.of(new TopicMetadata(Errors.NONE, "t", false, partitions)), Set.of(1, 2), names -> Map.of("t", 2));
+                partitions, new PartitionHealth.Serving(Set.of(1, 2), Set.of()), partition -> Optional.of(2), Map.of());
 
         assertThat(health.leaderless()).containsExactly(new TopicPartition("t", 0));
         assertThat(health.underMinIsr()).containsExactly(new TopicPartition("t", 1));
         assertThat(health.underReplicated()).containsExactly(new TopicPartition("t", 2));
+    }
+
+    @Test
+    void aFullIsrBelowTheMinimumRefusesWritesOnlyAtALeaderThatDoesNotCapIt() {
+        PartitionHealth health = PartitionHealth.of(
+                List.of(inSync(0, 1), inSync(1, 2), inSync(2, 2, 1)),
+                new PartitionHealth.Serving(Set.of(1, 2), Set.of(2)),
+                partition -> Optional.of(2),
+                Map.of());
+
+        assertThat(health.underMinIsr()).containsExactly(new TopicPartition("t", 1));
+        assertThat(health.warnings()).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatIsBeingAddedIsMissingOnlyIfItIsOffline() {
+        PartitionHealth health = PartitionHealth.of(
+                List.of(lackingSecond(0), lackingSecond(1, 2), lackingSecond(2)),
+                new PartitionHealth.Serving(Set.of(1, 2), Set.of()),
+                partition -> Optional.of(1),
+                Map.of(new TopicPartition("t", 0), List.of(2), new TopicPartition("t", 1), List.of(2)));
+
+        assertThat(health.underReplicated())
+                .extracting(TopicPartition::partition)
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void aFailedDirectoryIsAProblemUntilItsReplicasAreReplaced() {
+        Map<String, Errors> failed = Map.of("/a", Errors.NONE, "/b", Errors.KAFKA_STORAGE_ERROR);
+
+        assertThat(withDirectories(failed, lackingSecond(0, 2)).problems())
+                .containsExactly("broker 2 has lost its log directory /b, with 1 replica");
+        assertThat(withDirectories(Map.of(), lackingSecond(0, 2)).problems())
+                .containsExactly("broker 2 has probably lost a log directory, with 1 replica");
+        assertThat(withDirectories(Map.of("/a", Errors.NONE), lackingSecond(0, 2))
+                        .problems())
+                .isEmpty();
+        assertThat(withDirectories(failed, inSync(0, 1)).problems()).isEmpty();
+        assertThat(withDirectories(failed, inSync(0, 1)).warnings())
+                .containsExactly("broker 2 has lost its log directory /b");
+    }
+
+    private static ClusterHealth withDirectories(Map<String, Errors> ofSecond, PartitionMetadata partition) {
+        return new ClusterHealth(
+                Optional.of(1),
+                List.of(1, 2),
+                new TreeSet<>(),
+                new TreeMap<>(),
+                DiskFailure.of(2, ofSecond, List.of(partition)).stream().toList(),
+                new PartitionHealth(1, List.of(), List.of(), List.of(), List.of()));
+    }
+
+    /** A partition on brokers 1 and 2, of which only the first is in sync. */
+    private static PartitionMetadata lackingSecond(int number, Integer... offline) {
+        return new PartitionMetadata(
+                Errors.NONE,
+                new TopicPartition("t", number),
+                Optional.of(1),
+                Optional.of(0),
+                List.of(1, 2),
+                List.of(1),
+                List.of(offline));
     }
 
     /** A partition whose first replica leads, and whose ISR has all replicas. */
@@ -133,7 +195,8 @@ class HealthTest {
         PartitionHealth catchingUp =
                 new PartitionHealth(1, List.of(), List.of(), List.of(new TopicPartition("t", 0)), List.of());
 
-        assertThat(new ClusterHealth(Optional.of(1), List.of(1, 2), new TreeSet<>(), new TreeMap<>(), catchingUp)
+        assertThat(new ClusterHealth(
+                                Optional.of(1), List.of(1, 2), new TreeSet<>(), new TreeMap<>(), List.of(), catchingUp)
                         .problems())
                 .isEmpty();
         assertThat(new ClusterHealth(
@@ -141,6 +204,7 @@ class HealthTest {
                                 List.of(1, 2),
                                 new TreeSet<>(),
                                 new TreeMap<>(Map.of(2, "b:1 (unknown host)")),
+                                List.of(),
                                 catchingUp)
                         .problems())
                 .containsExactly(

@@ -1,0 +1,100 @@
+package io.regent.cli.client;
+
+import com.google.common.base.CaseFormat;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.TextTable;
+import io.regent.cli.operations.Output;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** What a command would do, or has done, to each of several partitions. One failure does not hide the other results. One thread. */
+final class PartitionChanges {
+    private static final String STATUS = "status";
+
+    private final Map<TopicPartition, Map<String, Object>> rows = new TreeMap<>(Selection.BY_NAME);
+    private final Map<TopicPartition, String> errors = new TreeMap<>(Selection.BY_NAME);
+
+    /** @param facts the fields of the JSON object, which are also the columns of the table. All partitions have the same ones */
+    void add(TopicPartition partition, boolean isNeeded, ImmutableMap<String, ?> facts) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("topic", partition.topic());
+        row.put("partition", partition.partition());
+        row.putAll(facts);
+        row.put(STATUS, isNeeded ? ExecuteOption.PLANNED : "unchanged");
+        rows.put(partition, row);
+    }
+
+    void set(TopicPartition partition, String field, Object value) {
+        rows.get(partition).put(field, value);
+    }
+
+    void fail(TopicPartition partition, String reason) {
+        set(partition, STATUS, "failed");
+        errors.put(partition, reason);
+    }
+
+    Set<TopicPartition> planned() {
+        return Set.copyOf(Maps.filterValues(rows, row -> row.get(STATUS).equals(ExecuteOption.PLANNED))
+                .keySet());
+    }
+
+    /** @param await waits for the change of a planned partition, and throws {@link CommandFailure} if it has failed */
+    void complete(String status, Consumer<TopicPartition> await) {
+        for (TopicPartition partition : planned()) {
+            try {
+                await.accept(partition);
+                set(partition, STATUS, status);
+            } catch (CommandFailure e) {
+                fail(partition, e.getMessage());
+            }
+        }
+    }
+
+    /** Returns the exit code. */
+    int print(ClientOptions options, String title, List<String> warnings) {
+        Stream<List<String>> paragraphs = Stream.of(
+                List.of(title), table(), warnings, planned().isEmpty() ? List.of() : List.of(ExecuteOption.HINT));
+        var documents = Maps.transformEntries(
+                rows,
+                (partition, row) -> ImmutableMap.builder()
+                        .putAll(row)
+                        .put("error", Optional.ofNullable(errors.get(partition)))
+                        .buildOrThrow());
+        options.output()
+                .result(
+                        Cells.paragraphs(paragraphs.filter(lines -> !lines.isEmpty())),
+                        ImmutableMap.of("partitions", documents.values(), "warnings", warnings));
+        errors.values().stream().limit(Output.MAX_LISTED).forEach(options::warn);
+        return Output.exitCode(errors.isEmpty());
+    }
+
+    private List<String> table() {
+        if (rows.isEmpty()) {
+            return List.of();
+        }
+        TextTable table = new TextTable(rows.values().iterator().next().keySet().stream()
+                .map(field -> CaseFormat.LOWER_CAMEL
+                        .to(CaseFormat.UPPER_UNDERSCORE, field)
+                        .replace('_', '-'))
+                .toArray(String[]::new));
+        rows.values()
+                .forEach(row -> table.row(
+                        row.values().stream().map(PartitionChanges::cell).toArray(String[]::new)));
+        return table.lines();
+    }
+
+    private static String cell(Object value) {
+        return value instanceof Optional<?> optional
+                ? optional.map(Object::toString).orElse(Cells.NONE)
+                : value.toString();
+    }
+}

@@ -1,0 +1,302 @@
+package io.regent.cli.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
+import io.regent.cli.operations.CommandCluster;
+import io.regent.cli.operations.CommandCluster.Result;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands that change topics, groups and leaders, and reading while that happens. Only one test stops brokers, and never broker 1. */
+@Tag("thorough")
+class OperatorCommandsTest {
+    /** The default of {@code offsets.topic.num.partitions}. */
+    private static final int OFFSETS_PARTITIONS = 50;
+
+    @TempDir
+    private static Path directory;
+
+    private static CommandCluster cluster;
+    private static Clients regent;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new CommandCluster(directory, 3);
+        regent = Clients.of(cluster);
+        create(Topic.GROUP_METADATA_TOPIC_NAME, Map.of(), Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        cluster.close();
+    }
+
+    private static void create(String topic, Map<String, String> settings, List<List<Integer>> replicas)
+            throws Exception {
+        cluster.createTopic(topic, settings, replicas);
+        awaitEverywhere("topic describe " + topic, "(?s)^(?!.*unknown).*PARTITION");
+    }
+
+    private static void awaitEverywhere(String words, String pattern) {
+        for (int id : cluster.operated().image().brokers().keySet()) {
+            Clients broker =
+                    new Clients(Splitter.on(',').splitToList(regent.bootstrap()).get(id - 1));
+            await().atMost(CommandCluster.TIMEOUT)
+                    .untilAsserted(() -> assertThat(broker.run(words).out()).containsPattern(pattern));
+        }
+    }
+
+    /** Creates two partitions. The first has the records 0 to 4, of those hours of 1 January 2020. */
+    private static void createHourly(String topic) throws Exception {
+        create(topic, Map.of("retention.ms", "-1"), List.of(List.of(1), List.of(1)));
+        try (var producer =
+                new KafkaProducer<>(cluster.clientSettings(), new StringSerializer(), new StringSerializer())) {
+            for (int hour = 0; hour < 5; hour++) {
+                long timestamp =
+                        Instant.parse("2020-01-01T0" + hour + ":00:00Z").toEpochMilli();
+                producer.send(new ProducerRecord<>(topic, 0, timestamp, "key", Integer.toString(hour)))
+                        .get();
+            }
+        }
+    }
+
+    private static String out(String words) {
+        return regent.run(words).exitsWith(0).out();
+    }
+
+    private static String refusal(String words) {
+        return regent.run(words).exitsWith(1).err();
+    }
+
+    private static List<String> values(String field, String words) throws IOException {
+        return regent.run(words + " --json").exitsWith(0).json().findValuesAsText(field);
+    }
+
+    private static List<String> commits(String group) throws IOException {
+        return values("committedOffset", "group describe " + group);
+    }
+
+    @Test
+    void aResetMovesAGroupToEachKindOfPositionButOnlyWithExecute() throws Exception {
+        createHourly("reset");
+        assertThat(out("group reset movers -t reset --to end --execute")).contains("The group is new");
+        assertThat(out("group reset movers --to start"))
+                .containsPattern("reset +0 +5 +0 +5 +planned")
+                .contains("--execute");
+        assertThat(commits("movers")).containsExactly("5", "0");
+
+        for (var step : ImmutableMap.of(
+                        "--to start",
+                        "0",
+                        "--to 2020-01-01T01:30Z",
+                        "2",
+                        "--by -1",
+                        "1",
+                        "--by 99",
+                        "5",
+                        "--to 3",
+                        "3",
+                        "--to -1",
+                        "4",
+                        "--to 1h",
+                        "5")
+                .entrySet()) {
+            out("group reset movers --execute " + step.getKey());
+            assertThat(commits("movers")).as(step.getKey()).containsExactly(step.getValue(), "0");
+        }
+        assertThat(refusal("group reset movers --to 6")).contains("beyond the end");
+        assertThat(refusal("group reset mover --to end")).contains("did you mean 'movers'?");
+    }
+
+    @Test
+    void aGroupOrItsOffsetsAreDeletedOnlyWithExecute() throws Exception {
+        createHourly("left");
+        out("group reset leavers -t left --to end --execute");
+
+        assertThat(out("group delete leavers"))
+                .contains("Would delete group leavers with 2 committed offsets", "left-0 at 5");
+        assertThat(refusal("group delete leavers nobody --execute")).contains("there is no group 'nobody'");
+        out("group delete leavers -t left:1 --execute");
+        assertThat(commits("leavers")).containsExactly("5", "null");
+        assertThat(values("status", "group delete leavers nobody --if-exists --execute"))
+                .containsExactly("deleted", "absent");
+        assertThat(out("group list")).doesNotContain("leavers");
+    }
+
+    @Test
+    void aGroupWithAMemberIsNeitherResetNorDeleted() throws Exception {
+        createHourly("busy");
+        CompletableFuture<Result> member = Background.start(() -> regent.consume("busy -g active -n 6 --timeout 60s"));
+        awaitEverywhere("group describe active", "busy +0 +5 +5");
+
+        assertThat(List.of("reset active --to start", "delete active", "delete active -t busy"))
+                .allSatisfy(words -> assertThat(refusal("group " + words + " --execute"))
+                        .contains("has 1 member", "stop its consumers"));
+        regent.produce("last\n", "busy").exitsWith(0);
+        member.join().exitsWith(0);
+    }
+
+    @Test
+    void theTotalLagNamesTheRecordsOfPartitionsWithoutACommit() throws Exception {
+        createHourly("partly");
+        out("topic trim partly:0 --before 1 --execute");
+        out("group reset starters -t partly:1 --to end --execute");
+
+        assertThat(out("group describe starters")).contains("lag 0 + 4 without a commit");
+        assertThat(values("uncommitted", "group describe starters")).containsExactly("4");
+    }
+
+    @Test
+    void aTrimDeletesWhatItsPreviewShows() throws Exception {
+        createHourly("trim");
+        create("table", Map.of("cleanup.policy", "compact"), List.of(List.of(1)));
+
+        assertThat(values("deleted", "topic trim trim --before 2020-01-01T03:00Z"))
+                .containsExactly("3", "0");
+        assertThat(refusal("topic trim trim --before 2999-01-01 --execute")).contains("in the future");
+        assertThat(refusal("topic trim trim --before 4 --execute")).contains("beyond the end of trim-1");
+        assertThat(refusal("topic trim trim table --before end --execute")).contains("cleanup.policy is compact");
+        assertThat(refusal("topic trim __consumer_offsets --before end")).contains("internal topic");
+        assertThat(values("status", "topic trim trim --before 2020-01-01T03:00Z --execute"))
+                .containsExactly("trimmed", "unchanged");
+        assertThat(regent.consume("trim -e").out()).isEqualTo("3\n4\n");
+    }
+
+    @Test
+    void anAlterationIsValidatedAndPreviewedAndKeepsOtherSettings() throws Exception {
+        create("altered", Map.of("segment.ms", "99999", "flush.ms", "77777"), List.of(List.of(1)));
+        String words = "topic alter altered -p 2 -c retention.ms=1d --delete-config flush.ms";
+
+        assertThat(out(words))
+                .contains("partitions: 1 -> 2", "(7 d) -> 86400000 (1 d)", "may delete records", "--execute");
+        assertThat(refusal(words + " -c retension.bytes=1 --execute")).contains("did you mean retention.bytes?");
+        assertThat(out("topic describe altered")).contains("1 partition,", "77777");
+        out(words + " --execute");
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(out("topic describe altered"))
+                        .contains("2 partitions", "(1 d)", "99999")
+                        .doesNotContain("77777"));
+        assertThat(refusal("topic alter altered -p 1")).contains("none can be removed");
+        assertThat(refusal("topic alter __consumer_offsets -p 99")).contains("internal topic");
+    }
+
+    @Test
+    void readingBetweenTimesIncludesTheFirstAndCommitsNothingAfterTheSecond() throws Exception {
+        createHourly("timed");
+
+        assertThat(regent.consume("timed --from 2020-01-01T01:00Z --until 2020-01-01T03:00Z")
+                        .exitsWith(0)
+                        .out())
+                .isEqualTo("1\n2\n");
+        assertThat(regent.consume("timed -g timers --until 2020-01-01T02:00Z")
+                        .exitsWith(0)
+                        .out())
+                .isEqualTo("0\n1\n");
+        assertThat(commits("timers")).containsExactly("2", "0");
+
+        Instant soon = Instant.ofEpochMilli(System.currentTimeMillis() + 1_000);
+        assertThat(regent.consume("timed --from 4 --until " + soon).exitsWith(0).out())
+                .isEqualTo("4\n");
+        assertThat(Instant.now()).isAfterOrEqualTo(soon);
+    }
+
+    @Test
+    void aConsumerReadsAnAddedPartitionAndFailsWhenItsTopicIsDeleted() throws Exception {
+        createHourly("growing");
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        CompletableFuture<Result> reader = Background.start(() -> regent.consume(printed, "growing --timeout 60s"));
+        await().atMost(CommandCluster.TIMEOUT).until(() -> printed.size() > 0);
+
+        out("topic alter growing -p 3 --execute");
+        regent.produce("added\n", "growing -p 2").exitsWith(0);
+        await().atMost(CommandCluster.TIMEOUT)
+                .until(() -> printed.toString(UTF_8).equals("0\n1\n2\n3\n4\nadded\n"));
+        out("topic delete growing");
+        assertThat(reader.join().exitsWith(1).err()).contains("topic growing has been deleted");
+    }
+
+    @Test
+    void aCopyKeepsPartitionsAndTakesARecordThatFitsOnlyCompressed() throws Exception {
+        create("copy", Map.of("max.message.bytes", "1000"), List.of(List.of(1), List.of(1)));
+        String line = "{\"partition\":%d,\"key\":\"same\",\"value\":\"%s\"}\n";
+        String large = "x".repeat(20_000);
+        String tooLarge = new Random(1).ints(2_000).mapToObj(Integer::toString).collect(Collectors.joining());
+
+        Result result = regent.produce(
+                line.formatted(0, large)
+                        + line.formatted(2, "a")
+                        + line.formatted(1, tooLarge)
+                        + line.formatted(1, "b"),
+                "copy --from-json --keep-partitions -z GZIP");
+
+        assertThat(result.exitsWith(1).err())
+                .contains("line 2 needs a \"partition\" from 0 to 1", "line 3 is too large", "2 of 4 lines");
+        assertThat(regent.consume("copy -e -p 0").out()).isEqualTo(large + "\n");
+        assertThat(regent.consume("copy -e -p 1").out()).isEqualTo("b\n");
+    }
+
+    @Test
+    void theAdvisedReplicationFactorLeavesOutADrainedBroker() {
+        var operated = cluster.operated();
+        operated.update(stored -> Optional.of(operated.await(
+                operated.znodes().setMarks(stored, stored.marks().withDrained(new TreeSet<>(Set.of(3)))))));
+        try {
+            await().atMost(CommandCluster.TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(refusal("topic create wide -r 4")).contains("give --replication-factor 2"));
+        } finally {
+            cluster.run("replicas release 3").exitsWith(0);
+        }
+    }
+
+    @Test
+    void anUncleanElectionLosesWhatItsPreviewSaysAndAPreferredOneRestoresTheLeader() throws Exception {
+        create("lossy", Map.of("min.insync.replicas", "1"), List.of(List.of(2, 3)));
+        regent.produce("a\nb\n", "lossy").exitsWith(0);
+        cluster.stop(3);
+        regent.produce("c\nd\ne\n", "lossy").exitsWith(0);
+        out("group reset witnesses -t lossy --to 4 --execute");
+        cluster.stop(2);
+        awaitEverywhere("replicas elect --unclean lossy --json", "no replica of lossy-0 is online");
+        assertThat(refusal("topic trim lossy --before end")).contains("lossy-0 has no leader");
+        cluster.start(3);
+
+        awaitEverywhere(
+                "replicas elect --unclean lossy:0",
+                "With broker 3 as leader, lossy-0 loses every record from offset 2 on: at least 2");
+        assertThat(refusal("replicas elect --unclean --execute")).contains("name its partitions");
+        assertThat(values("status", "replicas elect --unclean lossy:0 --execute"))
+                .containsExactly("elected");
+        assertThat(regent.consume("lossy -e").out()).isEqualTo("a\nb\n");
+        assertThat(refusal("replicas elect lossy")).contains("on broker 2, is offline");
+
+        cluster.start(2);
+        awaitEverywhere("replicas elect lossy", "lossy +0 +3 +2 +planned");
+        assertThat(values("status", "replicas elect lossy --execute")).containsExactly("elected");
+        assertThat(values("leader", "topic describe lossy")).containsExactly("2");
+    }
+}

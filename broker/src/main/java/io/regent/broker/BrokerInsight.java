@@ -11,6 +11,7 @@ import io.regent.controller.loop.PastTerm;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -75,6 +76,9 @@ public record BrokerInsight(
 
         /** The brokers that do not cap {@code min.insync.replicas} at the number of replicas: those of Kafka before 3.7. */
         Set<Integer> withUncappedMinIsr();
+
+        /** The default {@code min.insync.replicas} of each broker. Only the active controller knows any. */
+        Map<Integer, Integer> defaultMinIsr();
     }
 
     /**

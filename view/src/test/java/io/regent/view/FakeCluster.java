@@ -42,6 +42,7 @@ public final class FakeCluster implements ControllerInsight {
     public volatile List<Finding> findings = List.of();
     public volatile Set<Integer> suspected = Set.of();
     public volatile Set<Integer> withUncappedMinIsr = Set.of();
+    public volatile Map<Integer, Integer> defaultMinIsr = Map.of();
     public volatile List<ForeignRate> lowerRates = List.of();
     public volatile List<PastTerm> terms = List.of();
     public volatile Optional<OperationsState> operations = Optional.empty();
@@ -166,5 +167,10 @@ public final class FakeCluster implements ControllerInsight {
     @Override
     public Set<Integer> withUncappedMinIsr() {
         return withUncappedMinIsr;
+    }
+
+    @Override
+    public Map<Integer, Integer> defaultMinIsr() {
+        return defaultMinIsr;
     }
 }

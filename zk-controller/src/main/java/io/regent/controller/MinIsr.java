@@ -1,10 +1,12 @@
 package io.regent.controller;
 
+import com.google.common.collect.Maps;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.IntSupplier;
 
@@ -22,6 +24,17 @@ public final class MinIsr {
     private static int on(int brokerId, String topic, ClusterImage image, IntSupplier staticSetting) {
         return ofTopic(topic, image)
                 .orElseGet(() -> image.minIsrOverrides().on(brokerId).orElseGet(staticSetting));
+    }
+
+    /** The default of each live broker for which it is known. */
+    public static Map<Integer, Integer> defaults(ClusterImage image) {
+        return Maps.filterValues(
+                Maps.toMap(
+                        image.brokers().keySet(),
+                        id -> image.minIsrOverrides()
+                                .on(id)
+                                .orElseGet(() -> image.knownBrokers().minIsr(id))),
+                minIsr -> minIsr != KnownBrokers.UNKNOWN_MIN_ISR);
     }
 
     /** The topic's own setting. */

@@ -1,6 +1,7 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerInsight;
+import io.regent.controller.MinIsr;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NoticedDeath;
@@ -8,6 +9,7 @@ import io.regent.controller.loop.PastTerm;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,5 +49,10 @@ record KnownController(ControllerNode node, ClusterZnodes znodes) implements Bro
     @Override
     public Set<Integer> withUncappedMinIsr() {
         return node.status().withUncappedMinIsr();
+    }
+
+    @Override
+    public Map<Integer, Integer> defaultMinIsr() {
+        return MinIsr.defaults(node.status().image());
     }
 }

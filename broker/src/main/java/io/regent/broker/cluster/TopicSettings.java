@@ -15,13 +15,18 @@ public record TopicSettings(Map<String, Map<String, String>> overrides, int defa
 
     /** The topic's effective {@code min.insync.replicas}; empty if it is not known, or not a number. */
     public OptionalInt minIsr(String topic) {
+        return minIsr(topic, defaultMinIsr);
+    }
+
+    /** The same on a broker with this default. */
+    public OptionalInt minIsr(String topic, int brokerDefault) {
         Map<String, String> known = overrides.get(topic);
         if (known == null) {
             return OptionalInt.empty();
         }
         String own = known.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
         if (own == null) {
-            return OptionalInt.of(defaultMinIsr);
+            return OptionalInt.of(brokerDefault);
         }
         Integer parsed = Ints.tryParse(own.trim());
         return parsed == null ? OptionalInt.empty() : OptionalInt.of(parsed);

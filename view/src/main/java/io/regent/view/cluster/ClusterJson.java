@@ -52,7 +52,10 @@ public final class ClusterJson implements AutoCloseable {
         this.history = new ClusterHistory(
                 broker.metadata().current(),
                 () -> new HealthCriteria(
-                        broker.topicSettings().get(), broker.controller().withUncappedMinIsr(), reassignments.added()),
+                        broker.topicSettings().get(),
+                        broker.controller().withUncappedMinIsr(),
+                        broker.controller().defaultMinIsr(),
+                        reassignments.added()),
                 broker.controller()::suspected,
                 System::currentTimeMillis);
         this.gauges = new ClusterGauges(history::overview);

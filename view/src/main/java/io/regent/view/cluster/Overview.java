@@ -156,8 +156,13 @@ record Overview(
 
     private static Stream<Row> rows(
             MetadataSnapshot snapshot, HealthCriteria criteria, AddedReplicas added, TopicMetadata topic) {
-        OptionalInt setting = criteria.settings().minIsr(topic.name());
         return topic.partitions().map(state -> {
+            OptionalInt setting = criteria.settings()
+                    .minIsr(
+                            topic.name(),
+                            criteria.defaultMinIsr()
+                                    .getOrDefault(
+                                            state.leader(), criteria.settings().defaultMinIsr()));
             boolean isUncapped = criteria.withUncappedMinIsr().contains(state.leader());
             OptionalInt minIsr = setting.isEmpty() || isUncapped
                     ? setting

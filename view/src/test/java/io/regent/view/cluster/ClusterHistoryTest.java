@@ -17,7 +17,10 @@ class ClusterHistoryTest {
     private final ClusterHistory history = new ClusterHistory(
             cluster.metadata.current(),
             () -> new HealthCriteria(
-                    cluster.settings, cluster.withUncappedMinIsr, AddedReplicas.of(cluster.reassignments)),
+                    cluster.settings,
+                    cluster.withUncappedMinIsr,
+                    cluster.defaultMinIsr,
+                    AddedReplicas.of(cluster.reassignments)),
             cluster::suspected,
             () -> 0);
 
@@ -94,5 +97,18 @@ class ClusterHistoryTest {
 
         assertThat(history.overview().belowMinIsr()).hasValue(1);
         assertThat(history.overview().troubled().getFirst().state().leader()).isEqualTo(2);
+    }
+
+    @Test
+    void theDefaultOfTheLeaderDecidesWhetherWritesAreRefused() {
+        cluster.defaultMinIsr = Map.of(2, 2);
+        cluster.configure("orders", Map.of());
+        announce(
+                1,
+                List.of(1, 2),
+                state("orders", 0, 1, List.of(1), List.of(1, 2)),
+                state("orders", 1, 2, List.of(2), List.of(2, 1)));
+
+        assertThat(history.overview().belowMinIsr()).hasValue(1);
     }
 }

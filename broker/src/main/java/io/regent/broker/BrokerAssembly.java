@@ -9,9 +9,13 @@ import io.regent.broker.cluster.AdvertisedAddressCheck;
 import io.regent.broker.cluster.BrokerIdentity;
 import io.regent.broker.cluster.BrokerMetrics;
 import io.regent.broker.cluster.ClusterConnection;
+import io.regent.broker.cluster.ClusterFeatureGate;
 import io.regent.broker.cluster.ConfigFeeds;
 import io.regent.broker.cluster.ConsumerOffsetZnodes;
 import io.regent.broker.cluster.ControlledShutdownRequester;
+import io.regent.broker.cluster.FeatureMirror;
+import io.regent.broker.cluster.FeatureUpdater;
+import io.regent.broker.cluster.GroupsWithMembers;
 import io.regent.broker.cluster.Healer;
 import io.regent.broker.cluster.InitialState;
 import io.regent.broker.cluster.InterBrokerAccess;
@@ -174,6 +178,7 @@ final class BrokerAssembly {
         InitialState initial = StartupCalls.await(reading);
         ClusterConnection cluster = connecting.join();
 
+        FeatureMirror features = followFeatures(cluster);
         int brokerId = BrokerIdentity.decide(config, cluster.znodes());
         Configuration configuration = followConfig(brokerId, cluster, initial, storage);
         bindListeners(server, configuration.current());
@@ -217,7 +222,10 @@ final class BrokerAssembly {
                         metadata,
                         unannounced,
                         authorizer,
-                        tokens),
+                        tokens,
+                        new ClusterFeatureGate(
+                                features, channel, config.getBoolean(RegentConfigs.FEATURES_AUTO_ENABLE_CONFIG)),
+                        startFeatureUpdates(self, features, controller)),
                 controller,
                 remote,
                 new LogbackLoggers(),
@@ -249,6 +257,19 @@ final class BrokerAssembly {
             var unused = connecting.thenAccept(cluster -> cluster.connection().close());
         });
         return connecting;
+    }
+
+    /** Comes before the registration, so that each new session reads the features before this broker can lead. */
+    private FeatureMirror followFeatures(ClusterConnection cluster) {
+        FeatureMirror features = parts.keep("features", new FeatureMirror(cluster.session()));
+        features.start(fail);
+        return features;
+    }
+
+    private FeatureUpdater startFeatureUpdates(Member self, FeatureMirror features, LocalControllerNode controller) {
+        GroupsWithMembers groups =
+                new GroupsWithMembers(brokerAccess(self, controller), startExecutor("feature-checks"));
+        return parts.keep("feature updates", new FeatureUpdater(self.cluster(), features, controller, groups));
     }
 
     private Policies loadPlugins() {
@@ -449,11 +470,15 @@ final class BrokerAssembly {
                 operations::lowerRates,
                 zooKeeper::unreachableSinceMs,
                 configuration.feeds().allTopicSettings(metadata, configuration.dynamic()),
-                new InterBrokerAccess(
-                        self.id(),
-                        self.outgoing(),
-                        self.cluster().znodes(),
-                        () -> config.hasBrokerRole() || controller.isActive()));
+                brokerAccess(self, controller));
+    }
+
+    private InterBrokerAccess brokerAccess(Member self, LocalControllerNode controller) {
+        return new InterBrokerAccess(
+                self.id(),
+                self.outgoing(),
+                self.cluster().znodes(),
+                () -> config.hasBrokerRole() || controller.isActive());
     }
 
     private ReplicaManager startReplicas(

@@ -122,6 +122,12 @@ public final class RegentConfigs {
     private static final String HEALING_BYTES_PER_SECOND_DOC =
             "The most that each broker sends, and receives, for a healing plan, in bytes per second.";
 
+    public static final String FEATURES_AUTO_ENABLE_CONFIG = "regent.features.auto.enable";
+    private static final String FEATURES_AUTO_ENABLE_DOC =
+            "Whether the first client that needs group.version or streams.version enables that feature, if the controller"
+                    + " agrees. Apache Kafka's brokers cannot join while a feature is enabled. The default is true in a local"
+                    + " cluster, in the test kit, and in a container with its own ZooKeeper.";
+
     private RegentConfigs() {}
 
     /** Adds Regent's keys to {@code base}, with defaults, validators and documentation. */
@@ -236,7 +242,13 @@ public final class RegentConfigs {
                         PlanHead.DEFAULT_BYTES_PER_SECOND,
                         ConfigDef.Range.atLeast(1),
                         ConfigDef.Importance.LOW,
-                        HEALING_BYTES_PER_SECOND_DOC);
+                        HEALING_BYTES_PER_SECOND_DOC)
+                .define(
+                        FEATURES_AUTO_ENABLE_CONFIG,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        FEATURES_AUTO_ENABLE_DOC);
     }
 
     /**

@@ -2,12 +2,15 @@ package io.regent.cli;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
+import io.regent.broker.config.PropertiesFile;
+import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.common.BrokerArguments;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.container.Container;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +54,13 @@ final class BrokerCommand implements Runnable {
 
     private static BrokerServer start(Path file, Map<String, String> overrides) {
         Path located = ServerFile.locate(file, "server.properties");
-        BrokerServer server = BrokerServer.start(BrokerConfig.load(located, overrides), new Halt());
+        Map<String, String> all = new HashMap<>(ClusterFiles.defaultsFor(located));
+        if (!all.isEmpty()) {
+            all.keySet()
+                    .removeAll(PropertiesFile.read(located, overrides).values().keySet());
+        }
+        all.putAll(overrides);
+        BrokerServer server = BrokerServer.start(BrokerConfig.load(located, all), new Halt());
         Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown, "broker-shutdown"));
         return server;
     }

@@ -2,6 +2,7 @@ package io.regent.cli;
 
 import io.regent.cli.check.CheckCommand;
 import io.regent.cli.client.ConsumeCommand;
+import io.regent.cli.client.FeatureCommand;
 import io.regent.cli.client.GroupCommand;
 import io.regent.cli.client.HealthCommand;
 import io.regent.cli.client.ProduceCommand;
@@ -44,6 +45,8 @@ final class RegentCommand implements Callable<Integer> {
             GroupCommand::new,
             "user",
             UserCommand::new,
+            "feature",
+            FeatureCommand::new,
             "health",
             HealthCommand::new,
             "container",
@@ -73,6 +76,7 @@ final class RegentCommand implements Callable<Integer> {
                 new GroupCommand(),
                 new UserCommand(),
                 new HealthCommand(),
+                new FeatureCommand(),
                 new ReplicasCommand(),
                 new MaintenanceCommand()));
         all.addAll(LabJar.commands());

@@ -91,6 +91,10 @@ record ClusterProtocol(ControllerSettings settings, Term term) {
             return ProtocolLevel.NEWEST;
         }
         Optional<FinalizedFeatures> enabled = image.features().content().filter(FinalizedFeatures::enabled);
+        if (enabled.filter(features -> !features.active().isEmpty()).isPresent()) {
+            // All brokers are Regent's, and the znode has its first format at every level.
+            return ProtocolLevel.NEWEST;
+        }
         return enabled.map(features ->
                         features.format() == FinalizedFeatures.CURRENT_FORMAT ? ProtocolLevel.V3_3 : ProtocolLevel.V2_7)
                 .orElse(ProtocolLevel.V2_4)

@@ -34,6 +34,7 @@ public final class Controller {
     private final ConfigUpdates configUpdates;
     private final ProducerIdBlocks producerIds;
     private final Features features;
+    private final FeatureUpdates featureUpdates;
     private final ClusterProtocol protocol;
     private final QueryResponses queryResponses;
     private final Maintenance maintenance;
@@ -62,6 +63,7 @@ public final class Controller {
         this.configUpdates = new ConfigUpdates(settings, term);
         this.producerIds = new ProducerIdBlocks(term, unregistered);
         this.features = new Features(term);
+        this.featureUpdates = new FeatureUpdates(term);
         this.protocol = new ClusterProtocol(settings, term);
         this.queryResponses = new QueryResponses(settings, term);
         this.maintenance = new Maintenance(term);
@@ -108,6 +110,8 @@ public final class Controller {
             case ControllerRequests.ListReassignments request -> reassignments.listed(now, request);
             case ControllerRequests.AlterPartition request -> isrChanges.requested(now, request);
             case ControllerRequests.AllocateProducerIds request -> producerIds.requested(now, request);
+            case ControllerRequests.UpdateFeatures request -> featureUpdates.requested(now, request);
+            case ControllerRequests.FinishDisabling request -> featureUpdates.finish(now, request);
             case ControllerRequests.Shutdown request -> controlledShutdown.requested(now, request);
         };
     }

@@ -11,7 +11,8 @@ import java.util.Optional;
 /**
  * Sets {@code /feature} up as each controller of Kafka does when it is elected (KIP-584): enabled from
  * {@code inter.broker.protocol.version} 2.7 on, disabled and without features below. It is not created below 2.7, since the releases before
- * that do not have it. Finalized features stay where versioning was enabled already. An invalid znode is left alone until it is repaired.
+ * that do not have it. Finalized features stay where versioning was enabled already, and
+ * Regent's own always stay. An invalid znode is left alone until it is repaired.
  * Pure.
  */
 record Features(Term term) {
@@ -19,7 +20,7 @@ record Features(Term term) {
     /** The znode was read after a change. There is something to do only when it has just been repaired. */
     Decision observed(ClusterImage now, Event.FeaturesObserved event) {
         ZnodeCopy<FinalizedFeatures> known = now.features();
-        boolean isNewer = event.features().version() > known.version();
+        boolean isNewer = !event.features().exists() || event.features().version() > known.version();
         if (!isNewer) {
             return new DecisionBuilder(now, term).build();
         }
@@ -36,10 +37,7 @@ record Features(Term term) {
         if (found.isUnreadable() || (!found.exists() && !none.enabled())) {
             return;
         }
-        FinalizedFeatures wanted = found.content()
-                .filter(features -> features.enabled() && none.enabled())
-                .map(features -> new FinalizedFeatures(none.format(), true, features.levels()))
-                .orElse(none);
+        FinalizedFeatures wanted = found.content().orElse(none).at(level);
         if (!found.content().equals(Optional.of(wanted))) {
             builder.edit().setFeatures(found.next(wanted));
         }

@@ -139,6 +139,10 @@ final class Rendering {
                 allocated.outcome().isOk()
                         ? allocated.block().first() + " to " + allocated.block().last()
                         : allocated.outcome().error().toString();
+            case ControllerResponse.FeaturesUpdated updated ->
+                updated.features().toString();
+            case ControllerResponse.DisablingProgress progress ->
+                progress.obstacle().toString();
             case ControllerResponse.ShutdownProgress progress -> {
                 List<String> remaining = new ArrayList<>();
                 progress.remaining().forEach((PartitionId p) -> remaining.add(p.toString()));

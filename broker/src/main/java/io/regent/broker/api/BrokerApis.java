@@ -56,6 +56,7 @@ import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.metadata.FeatureGate;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.RequestHandler;
@@ -95,7 +96,9 @@ public final class BrokerApis implements AutoCloseable {
             MetadataCache metadata,
             UnannouncedTopics unannounced,
             Optional<Authorizer> authorizer,
-            Optional<DelegationTokens> tokens) {}
+            Optional<DelegationTokens> tokens,
+            FeatureGate features,
+            UpdateFeaturesHandler.Updater featureUpdater) {}
 
     /** Access to the active controller and to ZooKeeper. */
     public interface Remote {
@@ -147,7 +150,7 @@ public final class BrokerApis implements AutoCloseable {
 
     /** Creates the router with all handlers. */
     public ApiRouter router() {
-        ApiRouter.Builder router = ApiRouter.builder();
+        ApiRouter.Builder router = ApiRouter.builder().features(components.features());
         registerData(router);
         registerGroups(router);
         registerTransactions(router);
@@ -261,7 +264,7 @@ public final class BrokerApis implements AutoCloseable {
                 .register(
                         ApiKeys.UPDATE_FEATURES,
                         Rule.onCluster(AclOperation.ALTER),
-                        new UpdateFeaturesHandler(controller));
+                        new UpdateFeaturesHandler(controller, components.featureUpdater()));
         new AclsHandler(components.authorizer()).register(router);
         new DelegationTokensHandler(components.tokens()).register(router);
         DisabledApis.register(router);

@@ -7,12 +7,12 @@ import io.regent.broker.log.manager.LogManager;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.Feature;
 import io.regent.metadata.znode.BrokerZnode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.network.ListenerName;
@@ -66,7 +66,7 @@ public final class BrokerIdentity {
                 endpoints(config.advertisedListeners(), boundPort),
                 config.rack(),
                 Integer.getInteger("com.sun.management.jmxremote.port", -1),
-                Map.of(),
+                Feature.supported(),
                 System.currentTimeMillis(),
                 BrokerZnode.CURRENT_VERSION);
     }

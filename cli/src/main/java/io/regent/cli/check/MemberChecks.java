@@ -5,6 +5,7 @@ import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.TopicImage;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Checks a node's id and rack against those of the cluster's nodes. Pure. */
+/** Checks a node's id, rack and features against those of the cluster. Pure. */
 final class MemberChecks {
     private static final String ID = "broker.id";
     private static final String RACK = "broker.rack";
@@ -21,7 +22,7 @@ final class MemberChecks {
     private MemberChecks() {}
 
     static List<Finding> of(Observation seen) {
-        return Stream.of(registeredId(seen), assignedId(seen), racks(seen))
+        return Stream.of(registeredId(seen), assignedId(seen), racks(seen), features(seen))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -106,5 +107,16 @@ final class MemberChecks {
                         .filter(id -> id >= 0 && !hasRack.get(id))
                         .toList(),
                 "Set " + RACK + " on all brokers, or on none."));
+    }
+
+    private static Optional<Finding> features(Observation seen) {
+        return seen.image()
+                .flatMap(image -> image.features().content())
+                .flatMap(FinalizedFeatures::incompatibility)
+                .map(reason -> Findings.of(
+                        "unknown-feature",
+                        Level.ERROR,
+                        Findings.sentence(reason),
+                        "Upgrade this node, or disable the feature."));
     }
 }

@@ -36,6 +36,13 @@ final class Outcomes {
         documents.add(ImmutableMap.of("name", name, "status", "failed", "error", reason));
     }
 
+    /** Adds a last line to the text, unless something has failed. */
+    void concludeIfSuccessful(String line) {
+        if (failures.isEmpty()) {
+            lines.add(line);
+        }
+    }
+
     /** Returns the exit code. */
     int print(ClientOptions options) {
         if (documents.stream().anyMatch(document -> document.get("status").equals(ExecuteOption.PLANNED))) {

@@ -91,6 +91,18 @@ public record ClusterFiles(Path directory) {
                 .map(LocalSecurity::jaasFile);
     }
 
+    /**
+     * The defaults of a broker with this properties file; none unless it belongs to a local cluster. They are not written to the file,
+     * so they also hold in clusters that older versions created.
+     */
+    public static Map<String, String> defaultsFor(Path properties) {
+        Path node = properties.toAbsolutePath().normalize().getParent();
+        boolean isLocal = node != null
+                && NODE_DIRECTORY.matcher(String.valueOf(node.getFileName())).matches()
+                && Files.exists(node.resolveSibling(STATE));
+        return isLocal ? Map.of(RegentConfigs.FEATURES_AUTO_ENABLE_CONFIG, "true") : Map.of();
+    }
+
     private Path of(NodeName node) {
         return directory.resolve(node.toString());
     }

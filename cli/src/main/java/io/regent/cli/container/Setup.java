@@ -1,6 +1,7 @@
 package io.regent.cli.container;
 
 import com.google.common.primitives.Ints;
+import io.regent.broker.RegentConfigs;
 import io.regent.broker.log.LogDirNames;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Terminal;
@@ -130,6 +131,7 @@ record Setup(
                     + "; for clients in other containers set KAFKA_ADVERTISED_LISTENERS");
         }
         draft.setDefault("group.initial.rebalance.delay.ms", "0");
+        draft.setDefault(RegentConfigs.FEATURES_AUTO_ENABLE_CONFIG, "true");
         draft.note((port.isPresent() ? "" : "KAFKA_ZOOKEEPER_CONNECT is not set. ")
                 + "This container runs its own ZooKeeper, with the data in " + data);
         InetSocketAddress address = port.map(InetSocketAddress::new)

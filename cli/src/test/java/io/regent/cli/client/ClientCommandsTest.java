@@ -16,6 +16,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -439,5 +440,26 @@ class ClientCommandsTest {
         assertThat(CommandCluster.runAsTyped(filled.apply(words)).exitsWith(1).err())
                 .contains(filled.apply(expected))
                 .hasLineCount(1);
+    }
+
+    @Test
+    void aFeatureIsListedAndEnabled() throws Exception {
+        assertThat(regent.run("feature enable group.versoin").exitsWith(1).err())
+                .contains("did you mean 'group.version'");
+        assertThat(regent.run("feature enable streams.version --dry-run")
+                        .exitsWith(0)
+                        .out())
+                .contains("can be enabled");
+        assertThat(regent.run("feature list").out()).containsPattern("streams.version +disabled +0");
+
+        assertThat(regent.run("feature enable streams.version --json")
+                        .exitsWith(0)
+                        .json()
+                        .at("/features/0/status")
+                        .asText())
+                .isEqualTo("enabled");
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() ->
+                        assertThat(regent.run("feature list").out()).containsPattern("streams.version +enabled +1"));
     }
 }

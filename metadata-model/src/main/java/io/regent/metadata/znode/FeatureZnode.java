@@ -1,9 +1,11 @@
 package io.regent.metadata.znode;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.FinalizedFeatures.Levels;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,6 +14,9 @@ import java.util.TreeMap;
 public final class FeatureZnode {
 
     public static final String PATH = "/feature";
+
+    /** Present only while a feature is being disabled. Kafka ignores the field. */
+    private static final String DISABLING = "regent_disabling";
 
     private FeatureZnode() {}
 
@@ -24,6 +29,12 @@ public final class FeatureZnode {
             json.writeEndObject();
             json.writeNumberField("version", features.format());
             json.writeNumberField("status", features.enabled() ? 1 : 0);
+            if (!features.disabling().isEmpty()) {
+                Fields.writeTexts(
+                        json,
+                        DISABLING,
+                        features.disabling().stream().map(Feature::key).toList());
+            }
         });
     }
 
@@ -43,6 +54,7 @@ public final class FeatureZnode {
     private static FinalizedFeatures features(Fields fields) throws IOException, BadZnodeException {
         int version = 0;
         int status = -1;
+        List<String> disabling = List.of();
         SortedMap<String, Levels> levels = new TreeMap<>();
         while (fields.next()) {
             switch (fields.name()) {
@@ -50,6 +62,7 @@ public final class FeatureZnode {
                     version = Math.toIntExact(
                             fields.number(FinalizedFeatures.FIRST_FORMAT, FinalizedFeatures.CURRENT_FORMAT));
                 case "status" -> status = Math.toIntExact(fields.number(0, 1));
+                case DISABLING -> disabling = fields.list(fields::text);
                 case "features" -> readLevels(fields.object(), levels);
                 default -> fields.skip();
             }
@@ -60,7 +73,11 @@ public final class FeatureZnode {
         if (status < 0) {
             throw fields.missing("status");
         }
-        return new FinalizedFeatures(version, status == 1, levels);
+        FinalizedFeatures features = new FinalizedFeatures(version, status == 1, levels);
+        for (String key : disabling) {
+            features = Feature.byKey(key).map(features::withDisabling).orElse(features);
+        }
+        return features;
     }
 
     private static void readLevels(Fields features, SortedMap<String, Levels> levels)

@@ -1,8 +1,11 @@
 package io.regent.controller.event;
 
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Feature;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RetirementReport;
 import io.regent.metadata.TopicId;
 import java.util.List;
 import java.util.Map;
@@ -182,6 +185,29 @@ public final class ControllerRequests {
      * @param brokerEpoch its broker epoch
      */
     public record AllocateProducerIds(int brokerId, long brokerEpoch) implements Event.Request {}
+
+    /**
+     * Enable features or begin to disable them (KIP-584), all or none. The response is {@link ControllerResponse.FeaturesUpdated}.
+     *
+     * @param controllers the registered controller-only nodes
+     * @param groupsWithMembers the groups that are known to use each feature
+     */
+    public record UpdateFeatures(
+            List<FeatureUpdate> updates,
+            boolean validateOnly,
+            List<BrokerRegistration> controllers,
+            Map<Feature, List<String>> groupsWithMembers)
+            implements Event.Request {}
+
+    /** The level that a client wants for a feature; 0 disables it. */
+    public record FeatureUpdate(String name, int level, boolean allowsDowngrade) {}
+
+    /**
+     * Finish or cancel the disabling of features, if the brokers' reports allow it. The response is {@link ControllerResponse.DisablingProgress}.
+     *
+     * @param reports by broker id
+     */
+    public record FinishDisabling(SortedMap<Integer, RetirementReport> reports) implements Event.Request {}
 
     /** The broker epoch of requests that carry none. */
     public static final long ANY_EPOCH = -1;

@@ -1,6 +1,7 @@
 package io.regent.controller.event;
 
 import io.regent.metadata.Assignment;
+import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
@@ -65,4 +66,14 @@ public sealed interface ControllerResponse {
 
     /** The partitions, replicated elsewhere too, that the broker still leads. */
     record ShutdownProgress(Outcome outcome, PartitionSet remaining) implements ControllerResponse {}
+
+    /** One result per feature. Disabling continues afterwards. */
+    record FeaturesUpdated(SortedMap<String, Outcome> features) implements ControllerResponse {}
+
+    /**
+     * The features after a step of disabling.
+     *
+     * @param obstacle what the disabling waits for, or why this step has cancelled it; otherwise OK
+     */
+    record DisablingProgress(FinalizedFeatures features, Outcome obstacle) implements ControllerResponse {}
 }

@@ -315,6 +315,8 @@ public sealed interface Event {
                     ControllerRequests.ListReassignments,
                     ControllerRequests.AlterPartition,
                     ControllerRequests.AllocateProducerIds,
+                    ControllerRequests.UpdateFeatures,
+                    ControllerRequests.FinishDisabling,
                     ControllerRequests.Shutdown {
         @Override
         default boolean replacesOlder() {

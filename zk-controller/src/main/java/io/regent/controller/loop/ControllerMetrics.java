@@ -178,6 +178,8 @@ public final class ControllerMetrics implements AutoCloseable {
             case Event.BrokerConfigObserved config -> 13;
             case Event.TopicConfigsObserved configs -> 14;
             case Event.FeaturesObserved observed -> 17;
+            case ControllerRequests.UpdateFeatures request -> 17;
+            case ControllerRequests.FinishDisabling request -> 17;
             // Kafka has no state for these.
             case Event.ProtocolObserved observed -> 0;
             case Event.ProducerIdsObserved ids -> 0;

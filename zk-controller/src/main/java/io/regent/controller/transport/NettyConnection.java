@@ -12,6 +12,7 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.NetUtil;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.Feature;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -220,10 +221,14 @@ final class NettyConnection implements BrokerConnection {
     }
 
     /**
-     * Among brokers in ZooKeeper mode, only Apache Kafka's report an epoch of finalized features. Those before 3.9 respond in an older
+     * Among brokers in ZooKeeper mode, only Regent's support features. Of the others, only Apache Kafka's report an epoch of
+     * finalized features. Those before 3.9 respond in an older
      * version, without it, and with an inter-broker protocol below 2.7 there is none; but 3.9 lists Envelope, which Regent does not.
      */
     private boolean isApacheKafka() {
+        if (versions.data().supportedFeatures().find(Feature.GROUP.key()) != null) {
+            return false;
+        }
         return versions.data().finalizedFeaturesEpoch() != ApiVersionsResponse.UNKNOWN_FINALIZED_FEATURES_EPOCH
                 || version(ApiKeys.API_VERSIONS, API_VERSIONS_OF_KAFKA_39).isEmpty()
                 || versions.apiVersion(ApiKeys.ENVELOPE.id) != null;

@@ -1,5 +1,6 @@
 package io.regent.broker.api.routing;
 
+import io.regent.broker.metadata.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import java.util.EnumMap;
@@ -56,7 +57,15 @@ public final class ApiRouter implements RequestHandler {
     public static final class Builder {
         private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
 
+        private FeatureGate features = FeatureGate.OPEN;
+
         private Builder() {}
+
+        /** Sets the features that ApiVersions lists. */
+        public Builder features(FeatureGate gate) {
+            features = gate;
+            return this;
+        }
 
         /** Registers the handler of one api key behind its rule; a second handler for the same key is a wiring error. */
         public Builder register(ApiKeys key, Rule rule, RequestHandler handler) {
@@ -82,7 +91,7 @@ public final class ApiRouter implements RequestHandler {
             all.putIfAbsent(ApiKeys.SASL_AUTHENTICATE, sasl);
             Set<ApiKeys> advertised = new HashSet<>(all.keySet());
             advertised.add(ApiKeys.API_VERSIONS);
-            all.putIfAbsent(ApiKeys.API_VERSIONS, new ApiVersionsHandler(advertised));
+            all.putIfAbsent(ApiKeys.API_VERSIONS, new ApiVersionsHandler(advertised, features));
             return new ApiRouter(all);
         }
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.api.routing;
 
+import io.regent.broker.metadata.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import java.util.Set;
@@ -7,6 +8,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /**
  * Serves ApiVersions: lists the stable versions of the api keys that have a handler.
@@ -15,8 +17,10 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
  */
 final class ApiVersionsHandler implements RequestHandler {
     private final Set<ApiKeys> served;
+    private final FeatureGate features;
 
-    ApiVersionsHandler(Set<ApiKeys> served) {
+    ApiVersionsHandler(Set<ApiKeys> served, FeatureGate features) {
+        this.features = features;
         this.served = Set.copyOf(served);
     }
 
@@ -30,7 +34,9 @@ final class ApiVersionsHandler implements RequestHandler {
             String reason = "client software name or version is empty or has characters that are not allowed";
             request.reply(body.getErrorResponse(new InvalidRequestException(reason)));
         } else {
-            request.reply(RequestHandler.versionsOf(served));
+            ApiVersionsResponse response = RequestHandler.versionsOf(served);
+            features.describeIn(response.data(), body.version());
+            request.reply(response);
         }
     }
 }

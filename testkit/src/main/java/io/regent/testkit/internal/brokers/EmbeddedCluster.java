@@ -157,6 +157,7 @@ public final class EmbeddedCluster implements RunningCluster {
                 "1000"));
         // A test may start only some of the brokers that it has killed.
         properties.put("regent.leader.recovery.timeout.ms", "6000");
+        properties.put("regent.features.auto.enable", "true");
         security.map(LocalSecurity::brokerSettings).ifPresent(properties::putAll);
         properties.putAll(plan.properties());
         properties.put("broker.id", Integer.toString(id));

@@ -17,6 +17,7 @@ import io.regent.metadata.znode.ControllerListingZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.PersistentZnodes;
+import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -63,14 +64,21 @@ public final class ClusterZnodes {
 
     /** The registered brokers. A registration that cannot be parsed is left out; the controller's part of the node reports it. */
     public CompletableFuture<List<BrokerRegistration>> brokers() {
+        return nodes(BrokerZnode.PARENT);
+    }
+
+    /** The registered controller-only nodes, as for {@link #brokers}. */
+    public CompletableFuture<List<BrokerRegistration>> controllerOnlyNodes() {
+        return nodes(RegentNodeZnodes.CONTROLLERS);
+    }
+
+    private CompletableFuture<List<BrokerRegistration>> nodes(String parent) {
         return RetriedCall.call(
                 session,
-                handle -> handle.children(BrokerZnode.PARENT)
+                handle -> handle.children(parent)
                         .thenCompose(ids -> Calls.readAll(
                                 handle,
-                                ids.stream()
-                                        .map(id -> BrokerZnode.PARENT + "/" + id)
-                                        .toList(),
+                                ids.stream().map(id -> parent + "/" + id).toList(),
                                 session.settings().maxInFlight()))
                         .thenApply(read -> read.stream()
                                 .flatMap(found -> found.flatMap(ClusterZnodes::broker).stream())
@@ -82,7 +90,7 @@ public final class ClusterZnodes {
             return Optional.empty();
         }
         try {
-            int id = BrokerZnode.brokerId(znode.path().substring(BrokerZnode.PARENT.length() + 1));
+            int id = BrokerZnode.brokerId(znode.path().substring(znode.path().lastIndexOf('/') + 1));
             return Optional.of(BrokerZnode.decode(id, znode.data(), znode.czxid()));
         } catch (BadZnodeException e) {
             return Optional.empty();

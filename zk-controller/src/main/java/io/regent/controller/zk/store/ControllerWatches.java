@@ -58,6 +58,7 @@ final class ControllerWatches {
     private final Consumer<StoreEvent> listener;
     private final Consumer<List<String>> onSilenceReports;
     private final Runnable onImageChange;
+    private final IncompatibleBrokers incompatible = new IncompatibleBrokers();
     private final List<WatchedZnode<?>> all = new ArrayList<>();
     private final List<WatchedZnode<?>> imageParts = new ArrayList<>();
     private final List<WatchedZnode<Optional<Event>>> requests = new ArrayList<>();
@@ -117,7 +118,9 @@ final class ControllerWatches {
                 BrokerZnode.PARENT,
                 AddWatchMode.PERSISTENT_RECURSIVE,
                 new StoreEvent.BrokersObserved(List.of()),
-                new RegisteredBrokersReader(reader, adminReaders)::read,
+                handle -> new RegisteredBrokersReader(reader, adminReaders)
+                        .read(handle)
+                        .thenApply(incompatible::hideIn),
                 observed -> observed);
         added(new WatchedZnode<>(
                 RegistrationMarkZnode.PARENT,
@@ -188,7 +191,7 @@ final class ControllerWatches {
                 AddWatchMode.PERSISTENT,
                 ZnodeCopy.absent(),
                 handle -> reader.readCopy(handle, FeatureZnode.PATH, znode -> FeatureZnode.decode(znode.data())),
-                found -> new StoreEvent.Observed(new Event.FeaturesObserved(found)));
+                this::featuresRead);
         marks = addImagePart(
                 BrokerMarksZnode.PATH,
                 AddWatchMode.PERSISTENT,
@@ -316,6 +319,13 @@ final class ControllerWatches {
         if (!brokers.isCurrent() || !brokers.last().deregistered().isEmpty()) {
             brokers.readAgain();
         }
+    }
+
+    private StoreEvent featuresRead(ZnodeCopy<FinalizedFeatures> found) {
+        if (incompatible.require(found)) {
+            brokers.readAgain();
+        }
+        return new StoreEvent.Observed(new Event.FeaturesObserved(found));
     }
 
     private void controllerRead(Optional<Znode> znode) {

@@ -18,6 +18,7 @@ class LayersTest {
         new PackageOrder(
                         "io.regent.broker.threads",
                         "io.regent.broker.metrics",
+                        "io.regent.broker.protocol",
                         "io.regent.broker.config",
                         "io.regent.broker.plugin",
                         "io.regent.broker.metadata",

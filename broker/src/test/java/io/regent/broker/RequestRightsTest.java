@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.FakeAuthorizer.Right;
 import io.regent.broker.network.TestClient;
+import io.regent.broker.protocol.Kafka4Api;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,13 +82,12 @@ class RequestRightsTest {
     private static final Set<ApiKeys> OPEN = EnumSet.of(
             ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE, ApiKeys.DESCRIBE_CLUSTER);
 
-    /** Refused before any right is checked: tokens on a PLAINTEXT listener, and the new consumer protocol. */
+    /** Refused before any right is checked: tokens on a PLAINTEXT listener, and a feature that is off. See {@link Kafka4RequestsTest}. */
     private static final Map<ApiKeys, Errors> REFUSED = Map.of(
             ApiKeys.CREATE_DELEGATION_TOKEN, Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
             ApiKeys.RENEW_DELEGATION_TOKEN, Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
             ApiKeys.EXPIRE_DELEGATION_TOKEN, Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
             ApiKeys.DESCRIBE_DELEGATION_TOKEN, Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
-            ApiKeys.CONSUMER_GROUP_HEARTBEAT, Errors.UNSUPPORTED_VERSION,
             ApiKeys.CONSUMER_GROUP_DESCRIBE, Errors.UNSUPPORTED_VERSION);
 
     /** They leave out what the sender may not see. */
@@ -450,7 +450,8 @@ class RequestRightsTest {
     private static List<ApiKeys> guardedKeys() throws IOException {
         ApiVersionsResponse served = (ApiVersionsResponse) client.call(ABSENT.of(ApiKeys.API_VERSIONS), 0);
         List<ApiKeys> keys = served.data().apiKeys().stream()
-                .map(api -> ApiKeys.forId(api.apiKey()))
+                .map(api -> Kafka4Api.routingKeyOf(api.apiKey()).orElseThrow())
+                .distinct()
                 .toList();
         assertThat(keys).containsAll(OPEN).containsAll(REFUSED.keySet());
         return keys.stream().filter(key -> !OPEN.contains(key)).toList();

@@ -2,6 +2,7 @@ package io.regent.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.protocol.Kafka4Api;
 import io.regent.testing.Tables;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -54,7 +55,13 @@ class ProtocolVersionsTest {
             ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
             ApiVersionsResponse response = (ApiVersionsResponse) AbstractResponse.parseResponse(frame, header);
             Map<String, ApiVersion> served = new TreeMap<>();
-            response.data().apiKeys().forEach(api -> served.put(ApiKeys.forId(api.apiKey()).name, api));
+            response.data()
+                    .apiKeys()
+                    .forEach(api -> served.put(
+                            Kafka4Api.forId(api.apiKey())
+                                    .map(Kafka4Api::requestName)
+                                    .orElseGet(() -> ApiKeys.forId(api.apiKey()).name),
+                            api));
             return served;
         }
     }

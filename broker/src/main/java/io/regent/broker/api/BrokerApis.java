@@ -20,6 +20,7 @@ import io.regent.broker.api.group.FindCoordinatorHandler;
 import io.regent.broker.api.group.GroupAdminHandler;
 import io.regent.broker.api.group.GroupMembershipHandler;
 import io.regent.broker.api.group.GroupOffsetsHandler;
+import io.regent.broker.api.group.ModernGroupsHandler;
 import io.regent.broker.api.group.ZooKeeperOffsets;
 import io.regent.broker.api.group.ZooKeeperOffsetsHandler;
 import io.regent.broker.api.records.AlterReplicaLogDirsHandler;
@@ -45,6 +46,7 @@ import io.regent.broker.api.topic.ElectLeadersHandler;
 import io.regent.broker.api.topic.MetadataHandler;
 import io.regent.broker.api.topic.MutationQuotaHandler;
 import io.regent.broker.api.topic.ReassignmentHandler;
+import io.regent.broker.api.topic.StreamsTopicCreation;
 import io.regent.broker.api.topic.TopicRightsHandler;
 import io.regent.broker.api.txn.InitProducerIdHandler;
 import io.regent.broker.api.txn.TransactionAdminHandler;
@@ -217,6 +219,8 @@ public final class BrokerApis implements AutoCloseable {
                 Rule.IN_HANDLER,
                 new FindCoordinatorHandler(groups, components.transactions().requests(), metadata, creation));
         new GroupMembershipHandler(groups).register(router);
+        new ModernGroupsHandler(groups, components.features(), new StreamsTopicCreation(remote::createTopics))
+                .register(router);
         int maxMetadataLength = config.getInt(GroupCoordinatorConfig.OFFSET_METADATA_MAX_SIZE_CONFIG);
         ZooKeeperOffsetsHandler old =
                 new ZooKeeperOffsetsHandler(remote.zooKeeperOffsets(), groups, metadata, maxMetadataLength);
@@ -267,7 +271,6 @@ public final class BrokerApis implements AutoCloseable {
                         new UpdateFeaturesHandler(controller, components.featureUpdater()));
         new AclsHandler(components.authorizer()).register(router);
         new DelegationTokensHandler(components.tokens()).register(router);
-        DisabledApis.register(router);
     }
 
     /** Rights come before the quota, so that a denied change uses none of it. */

@@ -8,6 +8,7 @@ import io.regent.kafka4.coordinator.group.classic.ClassicGroupState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.config.TopicConfig;
@@ -282,8 +283,7 @@ public final class GroupRequests {
                 .thenApply(results -> new DeletableGroupResultCollection(results.iterator()));
     }
 
-    private static <T> CompletableFuture<List<T>> each(
-            List<String> groupIds, Function<String, CompletableFuture<T>> request) {
+    static <T> CompletableFuture<List<T>> each(List<String> groupIds, Function<String, CompletableFuture<T>> request) {
         List<CompletableFuture<T>> results = groupIds.stream().map(request).toList();
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .thenApply(done -> results.stream().map(CompletableFuture::join).toList());
@@ -328,5 +328,10 @@ public final class GroupRequests {
         configs.put(TopicConfig.COMPRESSION_TYPE_CONFIG, BrokerCompressionType.PRODUCER.name);
         configs.put(TopicConfig.SEGMENT_BYTES_CONFIG, String.valueOf(config.offsetsTopicSegmentBytes()));
         return configs;
+    }
+
+    /** The assignors that members of consumer groups may ask for. */
+    Set<String> assignorNames() {
+        return coordinator.assignorNames();
     }
 }

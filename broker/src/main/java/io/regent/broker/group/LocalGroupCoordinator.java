@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -14,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
@@ -148,6 +150,12 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
 
     boolean isActive() {
         return active;
+    }
+
+    Set<String> assignorNames() {
+        return environment.settings().coordinator().consumerGroupAssignors().stream()
+                .map(assignor -> assignor.name())
+                .collect(Collectors.toSet());
     }
 
     int partitionFor(String groupId) {

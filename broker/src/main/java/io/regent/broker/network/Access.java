@@ -105,7 +105,12 @@ public final class Access {
 
     /** The operations that are allowed on a resource, as the bit field of responses. Not audited. */
     public int operationsOn(ResourceType type, String name) {
-        Stream<AclOperation> operations = AclEntry.supportedOperations(type).stream();
+        return operationsOn(type, name, AclEntry.supportedOperations(type));
+    }
+
+    /** The same, among the given operations. */
+    public int operationsOn(ResourceType type, String name, Set<AclOperation> candidates) {
+        Stream<AclOperation> operations = candidates.stream();
         if (authorizer.isPresent()) {
             operations = granted(operations
                             .map(operation -> new Action(operation, resource(type, name), 1, false, false))

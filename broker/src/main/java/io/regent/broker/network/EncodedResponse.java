@@ -1,6 +1,7 @@
 package io.regent.broker.network;
 
 import com.google.common.base.Throwables;
+import io.regent.broker.group.Kafka4Response;
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.network.login.SecuritySettings;
 import java.io.IOException;
@@ -26,15 +27,23 @@ import org.slf4j.LoggerFactory;
  * A response as it is sent. The thread that has the response encodes it: that keeps the work off the event loop, and frees the
  * response's objects, which take several times its bytes.
  *
+ * @param errorCounts by the error constants of Kafka 3.9 or of Kafka 4
  * @param heldBytes about how much memory it takes while the peer does not read; records in files take none
  */
-record EncodedResponse(Send send, Map<Errors, Integer> errorCounts, long heldBytes) {
+record EncodedResponse(Send send, Map<? extends Enum<?>, Integer> errorCounts, long heldBytes) {
     private static final Logger LOG = LoggerFactory.getLogger(EncodedResponse.class);
 
     /** The objects that stand for one partition's records in a file: the slice, its send, and that of the bytes before it. */
     private static final int SLICE_BYTES = 300;
 
     static EncodedResponse of(RequestContext request, AbstractResponse response) {
+        if (response instanceof Kafka4Response newer) {
+            ByteBuffer frame = newer.frame(request.header.toResponseHeader(), request.apiVersion());
+            return new EncodedResponse(
+                    new ByteBufferSend(frame),
+                    newer.namedErrorCounts(),
+                    (long) frame.remaining() + ResponseWriter.CHUNK_BYTES);
+        }
         return response instanceof FetchResponse fetched
                 ? ofFetch(request, fetched)
                 : inOneArray(request, response, response.errorCounts());

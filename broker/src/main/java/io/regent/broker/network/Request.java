@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import io.regent.broker.protocol.Kafka4Api;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -217,7 +218,7 @@ public final class Request {
     /** The request in one short line for logs, without its body. */
     public String summary() {
         RequestHeader header = context.header;
-        return header.apiKey().name + " v" + header.apiVersion() + " (correlation id " + header.correlationId()
+        return Kafka4Api.nameOf(header) + " v" + header.apiVersion() + " (correlation id " + header.correlationId()
                 + ", client id " + header.clientId() + ", connection " + context.connectionId + ", listener "
                 + context.listenerName() + ")";
     }

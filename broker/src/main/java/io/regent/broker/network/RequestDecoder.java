@@ -1,7 +1,9 @@
 package io.regent.broker.network;
 
+import io.regent.broker.group.Kafka4Request;
 import io.regent.broker.network.decode.RequestSanityCheck;
 import io.regent.broker.network.login.SecuritySettings;
+import io.regent.broker.protocol.Kafka4Api;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -74,12 +76,12 @@ final class RequestDecoder {
     /**
      * Parses the header, on the event loop. The body stays in the frame.
      *
-     * @throws InvalidRequestException when it is not the header of a request that kafka-clients knows
+     * @throws InvalidRequestException when it is not the header of a request that the broker knows
      */
     RequestContext header(ByteBuffer frame) {
         try {
             RequestSanityCheck.checkHeader(frame);
-            return contextOf(RequestHeader.parse(frame));
+            return contextOf(Kafka4Api.parseHeader(frame));
         } catch (RuntimeException e) {
             throw new InvalidRequestException(reasonOf(e), e);
         }
@@ -107,7 +109,10 @@ final class RequestDecoder {
     Request decode(RequestContext context, ByteBuffer body, Request.Responder responder) {
         AbstractRequest parsed;
         try {
-            parsed = context.parseRequest(body).request;
+            Optional<Kafka4Api> api = Kafka4Api.of(context.header);
+            parsed = api.isPresent()
+                    ? Kafka4Request.parse(api.get(), context.apiVersion(), body)
+                    : context.parseRequest(body).request;
         } catch (RuntimeException e) {
             throw new InvalidRequestException(reasonOf(e), e);
         }

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import io.regent.broker.protocol.Kafka4Api;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.feature.Features;
@@ -34,8 +35,13 @@ public interface RequestHandler {
     static ApiVersionsResponse versionsOf(Set<ApiKeys> served) {
         ApiVersionCollection versions = new ApiVersionCollection();
         for (ApiKeys key : ApiKeys.values()) {
-            if (served.contains(key)) {
+            if (served.contains(key) && Kafka4Api.forId(key.id).isEmpty()) {
                 key.toApiVersion(false).ifPresent(versions::add);
+            }
+        }
+        for (Kafka4Api api : Kafka4Api.values()) {
+            if (served.contains(api.routingKey())) {
+                versions.add(api.versions());
             }
         }
         return new ApiVersionsResponse.Builder()

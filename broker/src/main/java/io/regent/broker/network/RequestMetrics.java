@@ -3,12 +3,14 @@ package io.regent.broker.network;
 import com.yammer.metrics.core.Histogram;
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.metrics.CheapMetrics;
+import io.regent.broker.protocol.Kafka4Api;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
@@ -29,7 +31,12 @@ final class RequestMetrics implements AutoCloseable {
 
     /** By the id of the api key. */
     private final Kind[] kinds = new Kind
-            [Arrays.stream(ApiKeys.values()).mapToInt(key -> key.id).max().orElseThrow() + 1];
+            [IntStream.concat(
+                                    Arrays.stream(ApiKeys.values()).mapToInt(key -> key.id),
+                                    Arrays.stream(Kafka4Api.values()).mapToInt(Kafka4Api::id))
+                            .max()
+                            .orElseThrow()
+                    + 1];
 
     // Kafka counts fetches of followers and of consumers separately, and together; and verifications of transactions
     // apart from what
@@ -42,6 +49,9 @@ final class RequestMetrics implements AutoCloseable {
     RequestMetrics() {
         for (ApiKeys key : ApiKeys.values()) {
             kinds[key.id] = new Kind(key.name, key);
+        }
+        for (Kafka4Api api : Kafka4Api.values()) {
+            kinds[api.id()] = new Kind(api.requestName(), api.versions().maxVersion());
         }
     }
 
@@ -66,7 +76,7 @@ final class RequestMetrics implements AutoCloseable {
         count(request);
         EncodedResponse response = exchange.response();
         if (response != null) {
-            response.errorCounts().forEach(kinds[request.apiKey().id]::countErrors);
+            response.errorCounts().forEach(apiOf(request)::countErrors);
         }
     }
 
@@ -85,7 +95,11 @@ final class RequestMetrics implements AutoCloseable {
     private Kind kindOf(Request request) {
         return request.body() instanceof AddPartitionsToTxnRequest add && add.allVerifyOnlyRequest()
                 ? verifications
-                : kinds[request.apiKey().id];
+                : apiOf(request);
+    }
+
+    private Kind apiOf(Request request) {
+        return kinds[request.header().data().requestApiKey()];
     }
 
     private Kind senderOf(FetchRequest fetch) {
@@ -96,12 +110,16 @@ final class RequestMetrics implements AutoCloseable {
     private final class Kind {
         private final String name;
         private final AtomicReferenceArray<Meter> byVersion;
-        private final AtomicReferenceArray<Meter> byError = new AtomicReferenceArray<>(Errors.values().length);
+        private final Map<Enum<?>, Meter> byError = new ConcurrentHashMap<>();
         private volatile Durations durations;
 
         Kind(String name, ApiKeys key) {
+            this(name, key.latestVersion());
+        }
+
+        Kind(String name, short latestVersion) {
             this.name = name;
-            this.byVersion = new AtomicReferenceArray<>(key.latestVersion() + 1);
+            this.byVersion = new AtomicReferenceArray<>(latestVersion + 1);
         }
 
         void count(short version) {
@@ -117,12 +135,11 @@ final class RequestMetrics implements AutoCloseable {
             meter.mark();
         }
 
-        @SuppressWarnings("EnumOrdinal") // an index that is never stored
-        void countErrors(Errors error, int count) {
-            Meter meter = byError.get(error.ordinal());
+        void countErrors(Enum<?> error, int count) {
+            Meter meter = byError.get(error);
             if (meter == null) {
                 meter = metrics.meter(ERRORS, "requests", tags(name, "error", error.name()));
-                byError.set(error.ordinal(), meter);
+                byError.put(error, meter);
             }
             meter.mark(count);
         }

@@ -4,6 +4,7 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.TrafficLimits;
 import io.regent.broker.network.TrafficLimits.ServedRequest;
 import io.regent.broker.network.TrafficLimits.Verdict;
+import io.regent.broker.protocol.Kafka4Api;
 import io.regent.broker.quota.QuotaSource.Limit;
 import java.net.InetAddress;
 import java.util.EnumMap;
@@ -166,13 +167,18 @@ public final class ClientQuotas implements TrafficLimits {
                 .orElse(Verdict.WITHIN_QUOTA);
     }
 
-    /** Topics that are created on first use count, but do not delay the request that names them. */
+    /**
+     * Topics that are created on first use count, but do not delay the request that names them. Those of a streams group can also be refused,
+     * since its next heartbeat asks again.
+     */
     private Verdict admitMutation(Limit limit, RequestHeader header, int partitions) {
         boolean onFirstUse = !FIRST_WITH_REFUSAL.containsKey(header.apiKey());
-        boolean strict = !onFirstUse && header.apiVersion() >= FIRST_WITH_REFUSAL.get(header.apiKey());
+        boolean strict = onFirstUse
+                ? header.apiKey() == Kafka4Api.STREAMS_GROUP_HEARTBEAT.routingKey()
+                : header.apiVersion() >= FIRST_WITH_REFUSAL.get(header.apiKey());
         Verdict verdict = mutations.takeTokens(limit.metric(), limit.perSecond(), partitions, strict);
         mutations.show(limit.metric("mutation-rate"), Rate::new, verdict.admitted() ? partitions : 0);
-        return onFirstUse ? Verdict.WITHIN_QUOTA : shown(limit, verdict);
+        return onFirstUse ? new Verdict(verdict.admitted(), 0) : shown(limit, verdict);
     }
 
     /** The quota that applies to the request's sender, if there is one. */

@@ -17,6 +17,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.Rule;
+import io.regent.broker.protocol.Kafka4Api;
 import io.regent.broker.security.TestCertificates;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -215,7 +216,8 @@ class SaslLoginTest {
             var response = (ApiVersionsResponse) client.call(new ApiVersionsRequest.Builder().build(), 0);
 
             assertThat(response.data().apiKeys())
-                    .extracting(version -> ApiKeys.forId(version.apiKey()))
+                    .extracting(
+                            version -> Kafka4Api.routingKeyOf(version.apiKey()).orElseThrow())
                     .containsExactly(
                             ApiKeys.METADATA, ApiKeys.SASL_HANDSHAKE, ApiKeys.API_VERSIONS, ApiKeys.SASL_AUTHENTICATE);
         }

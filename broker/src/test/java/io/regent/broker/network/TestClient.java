@@ -1,5 +1,10 @@
 package io.regent.broker.network;
 
+import io.regent.kafka4.common.message.RequestHeaderData;
+import io.regent.kafka4.common.protocol.ApiMessage;
+import io.regent.kafka4.common.protocol.ByteBufferAccessor;
+import io.regent.kafka4.common.requests.RequestUtils;
+import io.regent.kafka4.common.requests.ResponseHeader;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -86,6 +91,19 @@ public final class TestClient implements AutoCloseable {
 
     public AbstractResponse call(AbstractRequest request, int correlationId) throws IOException {
         return receive(send(request, correlationId));
+    }
+
+    /** Sends a request of Kafka 4, and returns the response. */
+    public <R extends ApiMessage> R call(ApiMessage request, int version, R response) throws IOException {
+        var header = new RequestHeaderData()
+                .setRequestApiKey(request.apiKey())
+                .setRequestApiVersion((short) version)
+                .setClientId(CLIENT_ID);
+        sendFrame(RequestUtils.serialize(header, (short) 2, request, (short) version));
+        ByteBuffer frame = receiveFrame();
+        var unused = ResponseHeader.parse(frame, (short) 1);
+        response.read(new ByteBufferAccessor(frame), (short) version);
+        return response;
     }
 
     void skip(int bytes) throws IOException {

@@ -3,6 +3,7 @@ package io.regent.broker.network.decode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.regent.broker.protocol.Kafka4Api;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -196,8 +197,7 @@ public final class FrameAssembler {
         if (!readSize(in) || filled + in.readableBytes() < Short.BYTES) {
             return Optional.empty();
         }
-        int id = apiKeyId(in);
-        return ApiKeys.hasId(id) ? Optional.of(ApiKeys.forId(id)) : Optional.empty();
+        return Kafka4Api.routingKeyOf(apiKeyId(in));
     }
 
     private int apiKeyId(ByteBuf in) {

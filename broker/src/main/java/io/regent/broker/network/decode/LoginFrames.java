@@ -1,6 +1,7 @@
 package io.regent.broker.network.decode;
 
 import com.google.common.base.Ascii;
+import io.regent.broker.protocol.Kafka4Api;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -61,7 +62,7 @@ public final class LoginFrames {
         ApiKeys key = header.apiKey();
         if (key != ApiKeys.API_VERSIONS && key != ApiKeys.SASL_HANDSHAKE && key != ApiKeys.SASL_AUTHENTICATE) {
             throw new InvalidRequestException(
-                    "the client sent a " + key.name + " request before it had logged in by SASL");
+                    "the client sent a " + Kafka4Api.nameOf(header) + " request before it had logged in by SASL");
         }
         try {
             RequestSanityCheck.checkLoginBody(header, in.duplicate());
@@ -114,7 +115,7 @@ public final class LoginFrames {
     private static RequestHeader headerOf(ByteBuffer in) {
         try {
             RequestSanityCheck.checkHeader(in);
-            return RequestHeader.parse(in);
+            return Kafka4Api.parseHeader(in);
         } catch (RuntimeException e) {
             throw new InvalidRequestException("a frame is not a valid request");
         }

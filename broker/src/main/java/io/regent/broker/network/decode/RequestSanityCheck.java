@@ -1,8 +1,11 @@
 package io.regent.broker.network.decode;
 
+import io.regent.broker.group.Kafka4Schemas;
+import io.regent.broker.protocol.Kafka4Api;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -84,10 +87,11 @@ public final class RequestSanityCheck {
         }
         short apiKey = in.getShort();
         short version = in.getShort();
-        if (!ApiKeys.hasId(apiKey) || !ApiKeys.forId(apiKey).inScope(ApiMessageType.ListenerType.ZK_BROKER)) {
+        Optional<ApiKeys> key = Kafka4Api.routingKeyOf(apiKey);
+        if (key.isEmpty() || !key.get().inScope(ApiMessageType.ListenerType.ZK_BROKER)) {
             throw new InvalidRequestException("api key " + apiKey + " is not served");
         }
-        if (ApiKeys.forId(apiKey).requestHeaderVersion(version) < FIRST_HEADER_WITH_TAGS) {
+        if (key.get().requestHeaderVersion(version) < FIRST_HEADER_WITH_TAGS) {
             return;
         }
         in.getInt();
@@ -152,14 +156,23 @@ public final class RequestSanityCheck {
         if (key == ApiKeys.API_VERSIONS && !key.isVersionSupported(header.apiVersion())) {
             return 0;
         }
-        if (!key.isVersionSupported(header.apiVersion())) {
-            throw new InvalidRequestException(key.name + " has no version " + header.apiVersion());
-        }
         RequestSanityCheck check = new RequestSanityCheck(key, body.duplicate(), maxEntries);
-        var unused = check.structure(key.messageType.requestSchemas()[header.apiVersion()], 0);
+        var unused = check.structure(schemaOf(header), 0);
         // The parser may read on beyond the stated size of a tagged field.
         check.count(check.in.remaining(), PARTS_PER_ENTRY);
         return (int) Math.ceilDiv(check.parts, PARTS_PER_ENTRY);
+    }
+
+    private static Schema schemaOf(RequestHeader header) {
+        Optional<Kafka4Api> api = Kafka4Api.of(header);
+        if (api.isPresent()) {
+            return Kafka4Schemas.ofRequest(api.get(), header.apiVersion());
+        }
+        ApiKeys key = header.apiKey();
+        if (!key.isVersionSupported(header.apiVersion())) {
+            throw new InvalidRequestException(key.name + " has no version " + header.apiVersion());
+        }
+        return key.messageType.requestSchemas()[header.apiVersion()];
     }
 
     /** Reads a structure, and returns the hash of its first {@code keyFields} fields, as the parser's classes compute it. */
@@ -178,7 +191,9 @@ public final class RequestSanityCheck {
     /** Reads a field; null for those that cannot be part of a key. */
     private Object value(String field, Type type) {
         if (type instanceof Schema schema) {
-            var unused = structure(schema, 0);
+            if (!schema.isNullable() || in.get() >= 0) {
+                var unused = structure(schema, 0);
+            }
         } else if (type.isArray()) {
             int length = type instanceof CompactArrayOf ? ByteUtils.readUnsignedVarint(in) - 1 : in.getInt();
             list(field, Math.max(0, length), type.arrayElementType().orElseThrow());

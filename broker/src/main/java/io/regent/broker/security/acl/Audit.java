@@ -3,9 +3,11 @@ package io.regent.broker.security.acl;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.yammer.metrics.core.Meter;
+import io.regent.broker.protocol.Kafka4Api;
 import io.regent.broker.security.store.LogText;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.utils.SecurityUtils;
@@ -92,8 +94,14 @@ final class Audit implements AutoCloseable {
                 + " from host = " + context.clientAddress().getHostAddress()
                 + " on resource = " + SecurityUtils.resourceTypeName(resource.resourceType()) + ":"
                 + resource.patternType() + ":" + LogText.of(resource.name())
-                + " for request = " + ApiKeys.forId(context.requestType()).name
+                + " for request = " + requestName(context)
                 + " with resourceRefCount = " + action.resourceReferenceCount();
+    }
+
+    private static String requestName(AuthorizableRequestContext context) {
+        return context instanceof RequestContext request
+                ? Kafka4Api.nameOf(request.header)
+                : ApiKeys.forId(context.requestType()).name;
     }
 
     @Override

@@ -7,8 +7,10 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -94,10 +96,14 @@ class ApiRouterTest {
                 .forEach(key -> builder.register(key, Rule.OPEN, UNUSED));
         builder.build().handle(request(apiVersions()));
         ApiVersionsResponse response = (ApiVersionsResponse) answer.response;
-        assertThat(response.data().apiKeys()).allMatch(version -> version.minVersion() == 0);
+        Map<Short, Short> highest = new HashMap<>(kafkasHighest());
+        IntStream.of(68, 69, 76, 88, 89).forEach(ofKafka4 -> highest.put((short) ofKafka4, (short) 1));
+        assertThat(response.data().apiKeys())
+                .allMatch(version ->
+                        version.minVersion() == (version.apiKey() == ApiKeys.SHARE_GROUP_HEARTBEAT.id ? 1 : 0));
         assertThat(response.data().apiKeys().stream()
                         .collect(Collectors.toMap(ApiVersion::apiKey, ApiVersion::maxVersion)))
-                .isEqualTo(kafkasHighest());
+                .isEqualTo(highest);
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.regent.broker.cluster.NodeRegistration;
 import io.regent.broker.cluster.OperationsMetrics;
 import io.regent.broker.cluster.OperationsMirror;
 import io.regent.broker.cluster.RemoteCluster;
+import io.regent.broker.cluster.RetirementReporter;
 import io.regent.broker.cluster.RunningReassignments;
 import io.regent.broker.cluster.SharedStores;
 import io.regent.broker.cluster.StartupCalls;
@@ -210,6 +211,9 @@ final class BrokerAssembly {
         Coordinators coordinators = startCoordinators(
                 self, initial, replicas, remote, sensors, new GroupContext(metadata, unannounced, authorizer));
         coordinating.complete(coordinators);
+        parts.push(
+                "conversion of groups",
+                new RetirementReporter(brokerId, cluster.session(), features, coordinators.groups()));
 
         BrokerApis apis = new BrokerApis(
                 configuration.dynamic(),

@@ -17,6 +17,7 @@ enum KafkaTool {
     ACLS("kafka.admin.AclCommand"),
     TOKENS("org.apache.kafka.tools.DelegationTokenCommand"),
     TRANSACTIONS("org.apache.kafka.tools.TransactionsCommand"),
+    FEATURES("org.apache.kafka.tools.FeatureCommand"),
     API_VERSIONS("kafka.admin.BrokerApiVersionsCommand");
 
     private final String mainClass;

@@ -2,6 +2,7 @@ package io.regent.broker.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.replica.control.LeadershipListener;
+import io.regent.metadata.Feature;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,16 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
     /** The groups of a partition, if this broker leads it. */
     Optional<GroupPartition> partition(int index) {
         return Optional.ofNullable(led.get(index)).map(LedPartition::groups);
+    }
+
+    /** Creates what converts the groups of the features that this version of {@code /feature} marks as being disabled. */
+    public GroupRetirement retirement(int featuresVersion, Collection<Feature> features) {
+        return new GroupRetirement(
+                featuresVersion,
+                features,
+                () -> led.values().stream().collect(Collectors.toMap(LedPartition::groups, LedPartition::leaderEpoch)),
+                logs,
+                Time.SYSTEM);
     }
 
     Collection<GroupPartition> partitions() {

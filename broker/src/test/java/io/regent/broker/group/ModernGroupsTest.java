@@ -11,17 +11,21 @@ import io.regent.broker.log.LogScan;
 import io.regent.kafka4.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatResponseData;
+import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
 import io.regent.kafka4.server.common.ApiMessageAndVersion;
+import io.regent.metadata.Feature;
+import io.regent.metadata.RetirementReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -115,6 +119,64 @@ class ModernGroupsTest {
         announce(2, 1, 2);
 
         assertThat(now(heartbeat(of(GROUP, "a", epoch))).memberEpoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void retirementNamesGroupsWithMembersAndLeavesThemAlone() {
+        join(GROUP, "a");
+        assertThat(now(retirement().step())).isEqualTo(new RetirementReport(0, new TreeMap<>(), List.of(GROUP)));
+        assertThat(describe().members()).hasSize(1);
+    }
+
+    @Test
+    void retirementKeepsOnlyTheOffsetsAndIsReportedWhenReplicatedAlsoAfterAFailover() {
+        replicated(heartbeat(joining(GROUP, "a").setSubscribedTopicRegex("ev.*")));
+        replicated(heartbeat(of(GROUP, "a", LEAVE_EPOCH)));
+        streamsHeartbeat("app", 0);
+        streamsHeartbeat("app", LEAVE_EPOCH);
+        replicated(groups.commit(GROUP, 0, 7));
+        replicated(groups.commit("app", 1, 8));
+        groups.time.sleep(2 * SteppedGroups.RETENTION_MS);
+
+        assertThat(retirement().step()).isNotDone();
+        assertThat(groups.budget.usedBytes())
+                .as("the size of live modern records")
+                .hasValue(0);
+        groups.reload();
+        GroupRetirement next = retirement();
+        assertThat(now(next.step()).retired()).isEmpty();
+        groups.replicate();
+
+        assertThat(now(next.step()).retired()).containsOnlyKeys(0);
+        groups.cleanUp();
+        assertThat(groups.offsets(GROUP)).isEqualTo(Map.of(0, 7L));
+        assertThat(groups.offsets("app")).isEqualTo(Map.of(1, 8L));
+    }
+
+    private GroupRetirement retirement() {
+        return new GroupRetirement(
+                0, List.of(Feature.values()), () -> Map.of(groups.partition(), 1), groups.partitions, groups.time);
+    }
+
+    private void streamsHeartbeat(String group, int epoch) {
+        var request = new StreamsGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId("s")
+                .setMemberEpoch(epoch)
+                .setProcessId("p")
+                .setRebalanceTimeoutMs(30_000)
+                .setActiveTasks(List.of())
+                .setStandbyTasks(List.of())
+                .setWarmupTasks(List.of())
+                .setTopology(new StreamsGroupHeartbeatRequestData.Topology()
+                        .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
+                                .setSubtopologyId("0")
+                                .setSourceTopics(List.of(SteppedGroups.TOPIC)))));
+        replicated(groups.partition()
+                .change(
+                        group,
+                        shard -> shard.streamsGroupHeartbeat(
+                                Relocated.context(context(ApiKeys.CONSUMER_GROUP_HEARTBEAT)), request)));
     }
 
     @Test

@@ -101,6 +101,16 @@ class CheckTest {
     }
 
     @Test
+    void aFeatureThatThisVersionLacksIsAnError() throws Exception {
+        cluster.createRoots();
+        cluster.write(
+                FeatureZnode.PATH,
+                "{\"version\":2,\"status\":1,\"features\":{\"share.version\":{\"max_version_level\":1}}}");
+
+        assertThat(cluster.check().codes()).contains("ERROR unknown-feature");
+    }
+
+    @Test
     void aLiveBrokersIdIsAnErrorUnlessThisNodeReplacesIt() throws Exception {
         int port = TestPorts.next();
         cluster.startBroker(1, "PLAINTEXT", port);

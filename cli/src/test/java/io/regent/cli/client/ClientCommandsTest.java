@@ -443,7 +443,7 @@ class ClientCommandsTest {
     }
 
     @Test
-    void aFeatureIsListedAndEnabled() throws Exception {
+    void aFeatureIsListedEnabledAndDisabled() throws Exception {
         assertThat(regent.run("feature enable group.versoin").exitsWith(1).err())
                 .contains("did you mean 'group.version'");
         assertThat(regent.run("feature enable streams.version --dry-run")
@@ -461,5 +461,8 @@ class ClientCommandsTest {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() ->
                         assertThat(regent.run("feature list").out()).containsPattern("streams.version +enabled +1"));
+
+        assertThat(regent.run("feature disable streams.version").exitsWith(0).out())
+                .contains("streams.version is disabled", "All offsets are kept");
     }
 }

@@ -63,6 +63,7 @@ class SetupTest {
 
         assertThat(setup.overrides())
                 .containsEntry("advertised.listeners", "PLAINTEXT://localhost:9092")
+                .containsEntry("regent.features.auto.enable", "true")
                 .containsEntry(OFFSETS_REPLICAS, "1")
                 .containsEntry("log.dirs", path("data/log"));
         OwnZooKeeper.Place place = setup.zooKeeper().orElseThrow();

@@ -70,6 +70,9 @@ public final class FakeBroker implements AutoCloseable {
     /** Whether it has an inter-broker protocol below 2.7, and so no features. */
     volatile boolean hasOldProtocol;
 
+    /** Whether it lists Regent's features. */
+    volatile boolean supportsFeatures;
+
     volatile short highestApiVersions = ApiKeys.API_VERSIONS.latestVersion();
 
     /** The response to a {@link FakeSecurity} login. */
@@ -192,6 +195,10 @@ public final class FakeBroker implements AutoCloseable {
         }
         if (knowsBrokers != null) {
             if (highestApiVersions == ApiKeys.API_VERSIONS.latestVersion()) {
+                if (supportsFeatures) {
+                    data.supportedFeatures()
+                            .add(new ApiVersionsResponseData.SupportedFeatureKey().setName("group.version"));
+                }
                 data.setFinalizedFeaturesEpoch(hasOldProtocol ? -1 : 0);
                 data.apiKeys().add(ApiVersionsResponse.toApiVersion(ApiKeys.ENVELOPE));
             }

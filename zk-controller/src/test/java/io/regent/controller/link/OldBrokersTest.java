@@ -215,4 +215,15 @@ class OldBrokersTest {
                 .extracting(AbstractRequest::getClass)
                 .allMatch(UpdateMetadataRequest.class::equals);
     }
+
+    @Test
+    void aRegentBrokerWithAnEpochOfFeaturesIsNotAskedWhetherItHasMetadata() {
+        broker.supportsFeatures = true;
+        broker.knowsBrokers = true;
+        broker.unansweredMetadataRequests.set(1);
+
+        deliver(ALL);
+
+        assertThat(broker.unansweredMetadataRequests).hasValue(1);
+    }
 }

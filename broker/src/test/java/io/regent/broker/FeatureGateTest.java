@@ -1,0 +1,214 @@
+package io.regent.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import com.google.common.collect.Iterables;
+import com.google.common.net.HostAndPort;
+import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.OutgoingSecurity;
+import io.regent.broker.cluster.ClusterFeatureGate;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
+import io.regent.metadata.Feature;
+import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.ProtocolLevel;
+import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.FeatureZnode;
+import io.regent.metadata.znode.RetirementZnode;
+import io.regent.testing.TestPorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.common.utils.Time;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Features in a cluster whose operator decides on them. */
+@Tag("thorough")
+class FeatureGateTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final FinalizedFeatures ENABLED =
+            ProtocolLevel.V2_8.features().with(Feature.GROUP);
+
+    @TempDir
+    private Path dir;
+
+    @AutoClose
+    private TestCluster cluster;
+
+    @AutoClose
+    private ZooKeeper zooKeeper;
+
+    @AutoClose
+    private Admin admin;
+
+    private BrokerServer broker;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new TestCluster(dir);
+        broker = cluster.start(1, Map.of("regent.failure.detection", "session"));
+        zooKeeper = new ZooKeeper(cluster.zooKeeperConnect(), 30_000, event -> {});
+        admin = TestCluster.admin(broker);
+        admin.createTopics(List.of(new NewTopic("events", 1, (short) 1))).all().get();
+    }
+
+    @Test
+    void aClientIsRefusedAndLoggedOnceUntilTheOperatorEnablesItsFeature() throws Exception {
+        try (CapturedLog log = new CapturedLog(ClusterFeatureGate.class.getName(), Level.WARN)) {
+            assertThat(heartbeat("billing", 0)).isEqualTo(Errors.UNSUPPORTED_VERSION);
+            assertThat(heartbeat("billing", 0)).isEqualTo(Errors.UNSUPPORTED_VERSION);
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains("invoices", "billing", "regent feature enable group.version");
+        }
+        assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeaturesEpoch())
+                .as("by which older controllers recognize Apache Kafka")
+                .isEmpty();
+
+        setLevel(1);
+        awaitJoined("billing");
+        assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
+                .containsOnlyKeys("group.version");
+    }
+
+    @Test
+    void aMemberThatJoinedJustBeforeTheDisablingCancelsIt() throws Exception {
+        setLevel(1);
+        awaitJoined("billing");
+        zooKeeper.setData(FeatureZnode.PATH, FeatureZnode.encode(ENABLED.withDisabling(Feature.GROUP)), -1);
+
+        await().atMost(TIMEOUT).until(this::features, ENABLED::equals);
+        await().atMost(TIMEOUT).until(() -> zooKeeper.getChildren(RetirementZnode.PARENT, false), List::isEmpty);
+    }
+
+    @Test
+    void nobodyJoinsWhileTheDisablingWaitsForABroker() throws Exception {
+        setLevel(1);
+        awaitJoined("billing");
+        assertThat(heartbeat("billing", -1)).isEqualTo(Errors.NONE);
+        register(2, Feature.supported());
+        await().atMost(TIMEOUT).until(() -> broker.liveBrokerIds().contains(2));
+        zooKeeper.setData(FeatureZnode.PATH, FeatureZnode.encode(ENABLED.withDisabling(Feature.GROUP)), -1);
+        await().atMost(TIMEOUT).until(() -> zooKeeper.exists(RetirementZnode.path(1), false) != null);
+
+        assertThat(heartbeat("late", 0)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+
+        zooKeeper.delete(BrokerZnode.path(2), -1);
+        await().atMost(TIMEOUT).until(() -> heartbeat("late", 0), Errors.UNSUPPORTED_VERSION::equals);
+    }
+
+    @Test
+    void aBrokerWithoutTheFeatureIsOfflineUntilItIsDisabled() throws Exception {
+        setLevel(1);
+        try (CapturedLog log = new CapturedLog("io.regent.controller.zk.store.IncompatibleBrokers", Level.ERROR)) {
+            register(2, Map.of());
+            await().atMost(TIMEOUT).until(() -> log.lines().toString().contains("Broker 2 does not support"));
+        }
+        assertThatThrownBy(admin.createTopics(List.of(new NewTopic("two", 1, (short) 2)))
+                        .all()::get)
+                .hasCauseInstanceOf(InvalidReplicationFactorException.class);
+
+        setLevel(0);
+        await().atMost(TIMEOUT).until(() -> broker.liveBrokerIds().contains(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"share.version, 1", "group.version, 2"})
+    void noNodeRunsWithAFeatureThatItDoesNotKnow(String name, int level) throws Exception {
+        var unknown =
+                new FinalizedFeatures(1, true, new TreeMap<>(Map.of(name, new FinalizedFeatures.Levels(level, level))));
+        zooKeeper.setData(FeatureZnode.PATH, FeatureZnode.encode(unknown), -1);
+
+        assertThat(await().atMost(TIMEOUT).until(broker::failure, Optional::isPresent))
+                .get()
+                .asString()
+                .contains(name + "=" + level);
+        for (String roles : List.of("broker", "controller")) {
+            assertThatThrownBy(() -> cluster.start(2, Map.of("regent.node.roles", roles)))
+                    .isInstanceOf(StartupException.class)
+                    .hasMessageContaining(name + "=" + level);
+        }
+    }
+
+    private void setLevel(int level) throws Exception {
+        var update = new FeatureUpdate(
+                (short) level,
+                level == 0 ? FeatureUpdate.UpgradeType.SAFE_DOWNGRADE : FeatureUpdate.UpgradeType.UPGRADE);
+        admin.updateFeatures(Map.of("group.version", update), new UpdateFeaturesOptions())
+                .all()
+                .get();
+    }
+
+    private FinalizedFeatures features() throws Exception {
+        return FeatureZnode.decode(zooKeeper.getData(FeatureZnode.PATH, false, null));
+    }
+
+    /** Registers a broker that does not run. */
+    private void register(int id, Map<String, BrokerRegistration.FeatureRange> features) throws Exception {
+        var node = new BrokerRegistration(
+                id,
+                -1,
+                List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "127.0.0.1", TestPorts.next())),
+                Optional.empty(),
+                -1,
+                features,
+                0,
+                BrokerZnode.CURRENT_VERSION);
+        zooKeeper.create(BrokerZnode.path(id), BrokerZnode.encode(node), Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+    }
+
+    private void awaitJoined(String group) throws Exception {
+        // Looking for the coordinator creates __consumer_offsets.
+        admin.listConsumerGroupOffsets(group).all().get();
+        await().atMost(TIMEOUT).until(() -> heartbeat(group, 0), Errors.NONE::equals);
+    }
+
+    private Errors heartbeat(String group, int epoch) throws IOException {
+        var data = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId("a")
+                .setMemberEpoch(epoch)
+                .setRebalanceTimeoutMs(60_000)
+                .setSubscribedTopicNames(List.of("events"))
+                .setTopicPartitions(List.of());
+        HostAndPort address = HostAndPort.fromString(TestCluster.address(broker));
+        try (OutgoingSecurity security = OutgoingSecurity.of(
+                        BrokerConfig.fromMap(Map.of("zookeeper.connect", cluster.zooKeeperConnect())));
+                BlockingSender sender =
+                        new BlockingSender("invoices", security, (int) TIMEOUT.toMillis(), Time.SYSTEM)) {
+            return Iterables.getOnlyElement(sender.send(
+                            new Node(1, address.getHost(), address.getPort()),
+                            new ConsumerGroupHeartbeatRequest.Builder(data),
+                            BlockingSender.Interruption.NONE)
+                    .responseBody()
+                    .errorCounts()
+                    .keySet());
+        }
+    }
+}

@@ -1,6 +1,5 @@
 package io.regent.controller;
 
-import com.google.common.collect.Maps;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.MinIsrOverrides;
@@ -8,6 +7,7 @@ import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
 /** The {@code min.insync.replicas} that a broker applies to a topic. Pure. */
@@ -28,13 +28,16 @@ public final class MinIsr {
 
     /** The default of each live broker for which it is known. */
     public static Map<Integer, Integer> defaults(ClusterImage image) {
-        return Maps.filterValues(
-                Maps.toMap(
-                        image.brokers().keySet(),
-                        id -> image.minIsrOverrides()
-                                .on(id)
-                                .orElseGet(() -> image.knownBrokers().minIsr(id))),
-                minIsr -> minIsr != KnownBrokers.UNKNOWN_MIN_ISR);
+        Map<Integer, Integer> defaults = new TreeMap<>();
+        for (int id : image.brokers().keySet()) {
+            int minIsr = image.minIsrOverrides()
+                    .on(id)
+                    .orElseGet(() -> image.knownBrokers().minIsr(id));
+            if (minIsr != KnownBrokers.UNKNOWN_MIN_ISR) {
+                defaults.put(id, minIsr);
+            }
+        }
+        return defaults;
     }
 
     /** The topic's own setting. */

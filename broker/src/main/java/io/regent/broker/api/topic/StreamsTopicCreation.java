@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +28,12 @@ public final class StreamsTopicCreation {
     /** The broker's own requests share the queue to the controller. A group beyond this limit asks again with its next heartbeat. */
     static final int MAX_REQUESTS = 100;
 
+    /**
+     * The most topics of a request, and keys of a topic. The controller accepts such lists whatever their names. A longer one could close the
+     * connection, and its retries would hold up the broker's own requests.
+     */
+    static final int MAX_LIST_LENGTH = 200;
+
     /** Further failures are not kept, so their topics are tried again at once. */
     private static final int MAX_FAILURES = 10_000;
 
@@ -37,7 +43,7 @@ public final class StreamsTopicCreation {
     private static final int MAX_REPORTED = 3;
 
     private final AutoTopicCreation.Forwarder controller;
-    private final Semaphore requests = new Semaphore(MAX_REQUESTS);
+    private final AtomicInteger requests = new AtomicInteger();
     private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
@@ -53,27 +59,38 @@ public final class StreamsTopicCreation {
      * @return a sentence about the recent failures of these topics
      */
     public Optional<String> create(List<CreatableTopic> topics, IntPredicate quota, Executor afterBackoff) {
-        CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(0);
-        for (CreatableTopic topic : topics) {
-            if (failures.containsKey(topic.name()) || inProgress.contains(topic.name())) {
-                continue;
+        List<CreatableTopic> wanted = topics.stream()
+                .filter(topic -> !failures.containsKey(topic.name()) && !inProgress.contains(topic.name()))
+                .limit(MAX_LIST_LENGTH)
+                .toList();
+        if (!wanted.isEmpty() && requests.get() < MAX_REQUESTS) {
+            CreateTopicsRequestData request = admitted(wanted, quota, afterBackoff);
+            if (!request.topics().isEmpty()) {
+                send(request, afterBackoff);
             }
-            if (quota.test(Math.max(0, topic.numPartitions()))) {
-                request.topics().add(topic.duplicate());
-            } else {
-                failed(topic.name(), Errors.THROTTLING_QUOTA_EXCEEDED.message(), afterBackoff);
-            }
-        }
-        if (!request.topics().isEmpty() && requests.tryAcquire()) {
-            send(request, afterBackoff);
         }
         return report(topics);
+    }
+
+    private CreateTopicsRequestData admitted(List<CreatableTopic> topics, IntPredicate quota, Executor afterBackoff) {
+        CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(0);
+        for (CreatableTopic topic : topics) {
+            if (topic.configs().size() > MAX_LIST_LENGTH) {
+                failed(topic.name(), "It has more than " + MAX_LIST_LENGTH + " configuration keys.", afterBackoff);
+            } else if (!quota.test(Math.max(0, topic.numPartitions()))) {
+                failed(topic.name(), Errors.THROTTLING_QUOTA_EXCEEDED.message(), afterBackoff);
+            } else {
+                request.topics().add(topic.duplicate());
+            }
+        }
+        return request;
     }
 
     /** Two simultaneous heartbeats may both request a topic. The second then finds that it exists. */
     private void send(CreateTopicsRequestData request, Executor afterBackoff) {
         List<String> names = request.topics().stream().map(CreatableTopic::name).toList();
         inProgress.addAll(names);
+        requests.incrementAndGet();
         var unused = controller
                 .createTopics(new CreateTopicsRequest.Builder(request))
                 .whenComplete((response, failure) -> {
@@ -87,7 +104,7 @@ public final class StreamsTopicCreation {
                                 failed(name, ApiError.fromThrowable(failure).messageWithFallback(), afterBackoff));
                     }
                     names.forEach(inProgress::remove);
-                    requests.release();
+                    requests.decrementAndGet();
                 });
     }
 

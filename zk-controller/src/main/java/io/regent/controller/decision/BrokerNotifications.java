@@ -32,7 +32,8 @@ import java.util.TreeSet;
  *   <li>A leader wrote a state itself: UpdateMetadata to all.
  *   <li>A broker has lost a log directory: LeaderAndIsr of all it holds, whose response names what is gone.
  *   <li>Only the ISR changed: UpdateMetadata to all; the leader learns it from the response to its AlterPartition.
- *   <li>A broker started: all its metadata and replicas at once, at the end. A broker came, went or moved: the live brokers, to all.
+ *   <li>A broker started: all its metadata and replicas at once, at the end, and its partitions to the others.
+ *   <li>A broker came, went or moved: the live brokers, to all.
  *   <li>A term began: the new controller, to all; what changed, as it becomes durable; then everything else, to all.
  *   <li>A broker shuts down: it continues as a follower of what it led, and stops what it followed.
  *   <li>A suspected broker is sent the same as a live one: it may be alive, and must learn that it no longer leads.
@@ -242,6 +243,27 @@ public final class BrokerNotifications {
         }
     }
 
+    /** The partitions of the started brokers that this step has not changed. The other brokers still list those replicas as offline. */
+    private PartitionSet backOnline() {
+        PartitionSet.Builder partitions = PartitionSet.builder();
+        for (int broker : started) {
+            after.topicsOf(broker).stream()
+                    .filter(topic -> !after.isBeingDeleted(topic.name()))
+                    .forEach(topic -> {
+                        Optional<TopicImage> was = before.topic(topic.name());
+                        for (int number = 0; number < topic.partitionCount(); number++) {
+                            PartitionState state = topic.state(number);
+                            if (topic.assignment(number).replicas().contains(broker)
+                                    && state.exists()
+                                    && state.equals(ZnodeChanges.stateIn(was, number))) {
+                                partitions.add(new PartitionId(topic.name(), number));
+                            }
+                        }
+                    });
+        }
+        return partitions.build();
+    }
+
     /** Everything, to the brokers that have started; after the first step of a term, what was not sent yet, to the others. */
     Announcements remaining() {
         Parts parts = new Parts();
@@ -256,6 +278,10 @@ public final class BrokerNotifications {
         PartitionSet all = PartitionSet.lazily(() -> known(image));
         parts.complete(targets);
         parts.updateMetadata(started, all);
+        PartitionSet online = beginsTerm ? PartitionSet.EMPTY : backOnline();
+        if (!online.isEmpty()) {
+            parts.updateMetadata(others, online);
+        }
         if (beginsTerm) {
             PartitionSet known = announcedMetadata.build();
             parts.updateMetadata(others, PartitionSet.lazily(() -> all.minus(known)));

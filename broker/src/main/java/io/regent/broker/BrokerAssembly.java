@@ -38,6 +38,7 @@ import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PluginClasses;
 import io.regent.broker.group.GroupContext;
+import io.regent.broker.group.GroupSettings;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.ReplicaOffsetsTopic;
 import io.regent.broker.lifecycle.Faults;
@@ -210,6 +211,7 @@ final class BrokerAssembly {
         UnannouncedTopics unannounced = new UnannouncedTopics(metadata, initial.topics());
         Coordinators coordinators = startCoordinators(
                 self, initial, replicas, remote, sensors, new GroupContext(metadata, unannounced, authorizer));
+        followGroupSettings(configuration, coordinators.groups().settings());
         coordinating.complete(coordinators);
         parts.push(
                 "conversion of groups",
@@ -548,6 +550,13 @@ final class BrokerAssembly {
                 configuration.store(),
                 new ConsumerOffsetZnodes(self.cluster().session()),
                 config.requestTimeoutMs());
+    }
+
+    private void followGroupSettings(Configuration configuration, GroupSettings settings) {
+        configuration.dynamic().addListener(settings);
+        if (config.hasBrokerRole()) {
+            configuration.feeds().groupSettings(settings);
+        }
     }
 
     private Coordinators startCoordinators(

@@ -1,8 +1,11 @@
 package io.regent.broker;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.regent.broker.config.ConfigChecks;
 import io.regent.broker.config.ConfigWarnings;
+import io.regent.broker.config.GroupKeyChecks;
+import io.regent.broker.config.GroupKeys;
 import io.regent.broker.config.ListenerKey;
 import io.regent.broker.config.LogDirList;
 import io.regent.broker.config.PropertiesFile;
@@ -43,12 +46,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerConfig extends AbstractConfig {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConfig.class);
-    private static final ConfigDef DEFINITION = RegentConfigs.define(new ConfigDef(AbstractKafkaConfig.CONFIG_DEF));
+    private static final ConfigDef DEFINITION =
+            RegentConfigs.define(GroupKeys.define(new ConfigDef(AbstractKafkaConfig.CONFIG_DEF)));
 
     private final ListenerConfig listeners;
+    private final Map<String, String> ignored;
 
     private BrokerConfig(Map<String, String> properties) {
-        super(DEFINITION, properties, Map.of(), false);
+        this(properties, Map.of());
+    }
+
+    private BrokerConfig(Map<String, String> properties, Map<String, String> ignored) {
+        super(DEFINITION, Maps.filterKeys(properties, key -> !ignored.containsKey(key)), Map.of(), false);
+        this.ignored = ImmutableMap.copyOf(ignored);
         List<String> problems = ConfigChecks.problems(this);
         this.listeners = ListenerConfig.parse(
                 new ListenerConfig.Source(
@@ -85,9 +95,17 @@ public final class BrokerConfig extends AbstractConfig {
 
     /** As {@link #load}, from values in memory. */
     public static BrokerConfig fromMap(Map<String, String> properties) {
-        BrokerConfig config = parseWithoutInvalidListenerValues(resolved(properties));
+        BrokerConfig config = parseWithoutInvalidGroupValues(resolved(properties));
         ConfigWarnings.of(config).forEach(LOG::warn);
         return config;
+    }
+
+    private static BrokerConfig parseWithoutInvalidGroupValues(Map<String, String> properties) {
+        Map<String, String> invalid = new TreeMap<>(GroupKeyChecks.invalidValues(properties));
+        BrokerConfig config =
+                parseWithoutInvalidListenerValues(Maps.filterKeys(properties, key -> !invalid.containsKey(key)));
+        invalid.putAll(GroupKeyChecks.contradictions(config));
+        return invalid.isEmpty() ? config : new BrokerConfig(config.given(), invalid);
     }
 
     /**
@@ -163,6 +181,16 @@ public final class BrokerConfig extends AbstractConfig {
             throw new ConfigException(
                     "Invalid configuration, " + problems.size() + " problems:\n  " + String.join("\n  ", problems));
         }
+    }
+
+    @Override
+    protected Map<String, Object> postProcessParsedConfig(Map<String, Object> parsed) {
+        return Maps.filterKeys(GroupKeys.NEWER_DEFAULTS, key -> !originals().containsKey(key));
+    }
+
+    /** The keys of groups whose invalid values {@link #load} or {@link #fromMap} has left out, each with the reason. */
+    public Map<String, String> ignored() {
+        return ignored;
     }
 
     /** The parsed value of any defined key; null if it is not set and has no default. */

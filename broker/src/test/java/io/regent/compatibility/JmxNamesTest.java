@@ -7,12 +7,14 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.MBeanFeatureInfo;
 import javax.management.MBeanServer;
@@ -36,12 +38,24 @@ class JmxNamesTest {
             use(broker);
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(beans()).containsAll(Tables.lines(getClass(), "jmx-names.txt")));
+                    .untilAsserted(() -> assertThat(attributesOf(beans()))
+                            .containsAll(attributesOf(Tables.lines(getClass(), "jmx-names.txt"))));
             ObjectName rates = new ObjectName("kafka.network:name=RequestsPerSec,*");
             assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(rates, null))
                     .as("names in the order that rules of exporters expect")
                     .allSatisfy(name -> assertThat(name.toString()).matches(".*,request=\\w+,version=\\d+"));
         }
+    }
+
+    /** Each attribute with the name of its bean, since a bean may gain attributes. */
+    private static List<String> attributesOf(Collection<String> beans) {
+        return beans.stream()
+                .flatMap(bean -> {
+                    int start = bean.lastIndexOf(' ') + 1;
+                    return Stream.of(bean.substring(start).split(","))
+                            .map(attribute -> bean.substring(0, start) + attribute);
+                })
+                .toList();
     }
 
     /** Some beans come with the first request of their kind. */

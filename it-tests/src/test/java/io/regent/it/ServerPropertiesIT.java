@@ -6,7 +6,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.config.GroupKeys;
 import io.regent.broker.log.manager.LogManagerSettings;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -227,6 +229,11 @@ class ServerPropertiesIT {
                 config.values(),
                 LogManagerSettings.from(config).defaultLogConfig().originals());
         values.keySet().removeIf(key -> key.startsWith("regent."));
+        // These keys and defaults are Kafka 4's, with which GroupSettingsTest compares them.
+        values.keySet().removeAll(GroupKeys.define(new ConfigDef()).names());
+        Sets.difference(GroupKeys.NEWER_DEFAULTS.keySet(), config.given().keySet())
+                .forEach(key -> values.put(
+                        key, BrokerConfig.definitions().get(key).defaultValue.toString()));
         values.put("broker.id", Integer.toString(config.brokerId()));
         values.put("node.id", Integer.toString(config.brokerId()));
         values.put("directories", config.logDirs().toString());

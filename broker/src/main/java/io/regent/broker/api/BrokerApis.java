@@ -56,6 +56,7 @@ import io.regent.broker.api.txn.WhileConnected;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.group.GroupRequests;
+import io.regent.broker.group.GroupSettings;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.FeatureGate;
@@ -231,9 +232,10 @@ public final class BrokerApis implements AutoCloseable {
     private void registerAdmin(ApiRouter.Builder router) {
         MetadataCache metadata = components.metadata();
         TopicConfigs topics = new TopicConfigs(components.logs()::settings);
-        ConfigEntries entries = new ConfigEntries(dynamicConfig, topics);
-        ConfigAlterations alterations =
-                new ConfigAlterations(identity.brokerId(), metadata, remote.configs(), dynamicConfig, topics, policies);
+        GroupSettings groups = components.groups().settings();
+        ConfigEntries entries = new ConfigEntries(dynamicConfig, topics, groups);
+        ConfigAlterations alterations = new ConfigAlterations(
+                identity.brokerId(), metadata, remote.configs(), dynamicConfig, topics, groups, policies);
         new AlterConfigsHandler(identity.brokerId(), alterations, new LoggerAlterations(loggers)).register(router);
         new ClientQuotasHandler(remote.configs()).register(router);
         new ScramCredentialsHandler(remote.configs()).register(router);

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.StoredPasswords;
+import io.regent.broker.group.GroupSettings;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.quota.ClientQuotas;
@@ -11,10 +12,12 @@ import io.regent.controller.zk.registry.ConfigChangeWatcher;
 import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.controller.zk.registry.VersionedConfigReader;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.security.CredentialProvider;
@@ -24,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the parts of a broker up to date with the configuration in ZooKeeper: broker settings, topics, quotas and credentials.
+ * Keeps the parts of a broker up to date with the configuration in ZooKeeper: broker settings, topics, groups, quotas and credentials.
  *
  * <p>Set up by the thread that starts the broker. After {@link #start} it reacts to changes on its own.
  */
@@ -39,7 +42,7 @@ public final class ConfigFeeds {
     private final VersionedConfigReader reads;
     private final ConfigReader reader;
     private final Executor executor;
-    private final List<EntityConfigCache> feeds = new ArrayList<>();
+    private final List<EntityConfigCache> feeds = new CopyOnWriteArrayList<>();
 
     /** @param executor runs the updates one after the other */
     public ConfigFeeds(ClusterConnection cluster, InitialState initial, Executor executor) {
@@ -87,6 +90,26 @@ public final class ConfigFeeds {
             feed.readAllLater();
             feeds.add(feed);
         }
+    }
+
+    /** Applies the overrides of groups. Those of the start are in force when this returns. It may be called after {@link #start}. */
+    public void groupSettings(GroupSettings settings) {
+        EntityConfigCache feed = new EntityConfigCache(EntityType.GROUPS, reader, new EntityConfigCache.Listener() {
+            @Override
+            public Optional<Set<String>> names() {
+                return Optional.empty();
+            }
+
+            @Override
+            public void configured(String name, Map<String, String> stored) {
+                settings.configure(name, stored);
+            }
+        });
+        feed.apply(initial.groupConfigs());
+        feeds.add(feed);
+        // The feed has missed the notifications so far.
+        feed.readAllLater();
+        feed.retry();
     }
 
     public TopicConfigFeed topicSettings(LogManager logs) {

@@ -19,6 +19,7 @@ import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
  * @param topicConfigs the overrides of each topic
  * @param brokerConfigs dynamic configuration by broker id, and that for all brokers
  * @param userConfigs the credentials and quotas of users, by sanitized name
+ * @param groupConfigs the overrides of groups, by the names of their znodes
  * @param groupPartitions how many partitions {@code __consumer_offsets} has, or will have
  * @param transactionPartitions the same for {@code __transaction_state}
  */
@@ -27,6 +28,7 @@ public record InitialState(
         Map<String, VersionedConfig> topicConfigs,
         Map<String, VersionedConfig> brokerConfigs,
         Map<String, VersionedConfig> userConfigs,
+        Map<String, VersionedConfig> groupConfigs,
         int groupPartitions,
         int transactionPartitions) {
 
@@ -38,6 +40,8 @@ public record InitialState(
                 configs.names(EntityType.BROKERS).thenCompose(names -> configs.read(EntityType.BROKERS, names));
         CompletableFuture<Map<String, VersionedConfig>> userConfigs =
                 configs.names(EntityType.USERS).thenCompose(names -> configs.read(EntityType.USERS, names));
+        CompletableFuture<Map<String, VersionedConfig>> groupConfigs =
+                configs.names(EntityType.GROUPS).thenCompose(names -> configs.read(EntityType.GROUPS, names));
         CompletableFuture<List<String>> topics =
                 config.hasBrokerRole() ? znodes.topics() : CompletableFuture.completedFuture(List.of());
         CompletableFuture<Map<String, VersionedConfig>> topicConfigs =
@@ -50,12 +54,13 @@ public record InitialState(
                 znodes,
                 Topic.TRANSACTION_STATE_TOPIC_NAME,
                 config.getInt(TransactionLogConfigs.TRANSACTIONS_TOPIC_PARTITIONS_CONFIG));
-        return CompletableFuture.allOf(topicConfigs, brokerConfigs, userConfigs, groups, transactions)
+        return CompletableFuture.allOf(topicConfigs, brokerConfigs, userConfigs, groupConfigs, groups, transactions)
                 .thenApply(done -> new InitialState(
                         topics.join(),
                         topicConfigs.join(),
                         brokerConfigs.join(),
                         userConfigs.join(),
+                        groupConfigs.join(),
                         groups.join(),
                         transactions.join()));
     }

@@ -34,6 +34,11 @@ final class ChangeLimits {
     /** @throws ConfigException naming the key */
     static void check(AbstractConfig now, AbstractConfig next) {
         THREADS.forEach(key -> checkThreads(key, now.getInt(key), next.getInt(key)));
+        GroupKeyChecks.contradictions(next).forEach((key, why) -> {
+            if (!next.getInt(key).equals(now.getInt(key))) {
+                throw new ConfigException(why);
+            }
+        });
         CONNECTIONS.forEach(key -> checkLimit(key, key, now, next));
         next.originals()
                 .keySet()

@@ -43,6 +43,7 @@ public final class ConfigChecks {
         checkLogs(config, problems);
         checkReplication(config, problems);
         checkConnections(config, problems);
+        problems.addAll(GroupKeyChecks.problems(config));
         problems.addAll(PluginClasses.problems(config));
         AuthorizerKeys.problem(config).ifPresent(problems::add);
         return problems;

@@ -48,6 +48,8 @@ public final class ConfigWarnings {
     public static List<String> of(BrokerConfig config) {
         ConfigWarnings found = new ConfigWarnings(config);
         config.given().forEach(found::checkKey);
+        config.ignored()
+                .forEach((key, why) -> found.warnings.add(key + " has no effect, and its default applies: " + why));
         found.checkAddresses();
         found.checkSuperUsers();
         found.checkAsKafka();

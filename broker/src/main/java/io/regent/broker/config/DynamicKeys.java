@@ -46,6 +46,8 @@ public final class DynamicKeys {
                             CleanerConfig.LOG_CLEANER_IO_BUFFER_SIZE_PROP,
                             CleanerConfig.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND_PROP,
                             CleanerConfig.LOG_CLEANER_BACKOFF_MS_PROP,
+                            GroupKeys.CONSUMER_ASSIGNMENT_INTERVAL,
+                            GroupKeys.STREAMS_ASSIGNMENT_INTERVAL,
                             ServerConfigs.NUM_IO_THREADS_CONFIG,
                             ServerConfigs.BACKGROUND_THREADS_CONFIG,
                             ReplicationConfigs.NUM_REPLICA_FETCHERS_CONFIG,
@@ -91,9 +93,10 @@ public final class DynamicKeys {
         this.definitions = definitions;
     }
 
-    /** The keys of server.properties that are not internal. */
+    /** The keys of server.properties that are not internal, or no longer in Kafka 4. */
     public Stream<ConfigDef.ConfigKey> shown() {
-        return definitions.values().stream().filter(key -> !key.internalConfig);
+        return definitions.values().stream()
+                .filter(key -> !key.internalConfig || GroupKeys.NEWER_DEFAULTS.containsKey(key.name));
     }
 
     /** Whether the key is valid in server.properties. */

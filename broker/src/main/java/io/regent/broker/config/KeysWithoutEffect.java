@@ -38,13 +38,20 @@ public final class KeysWithoutEffect {
                     "max.request.partition.size.limit",
                     "telemetry.max.bytes",
                     "zookeeper.metadata.migration.min.batch.size"),
+            new Group("there are no share groups", "group.share.*"),
             new Group(
-                    "groups have the classic protocol only, as on any cluster with ZooKeeper",
-                    "group.consumer.*",
-                    "group.share.*",
+                    "the features group.version and streams.version switch the group protocols on",
                     "group.coordinator.rebalance.protocols",
-                    "group.coordinator.new.enable",
-                    "group.coordinator.append.linger.ms"),
+                    "group.coordinator.new.enable"),
+            new Group(
+                    "each write of a group is made at once, from a buffer of its own",
+                    "group.coordinator.append.linger.ms",
+                    "group.coordinator.cached.buffer.max.bytes"),
+            new Group(
+                    "assignors run on the coordinator's threads, as in Kafka 4.4",
+                    "group.consumer.assignor.offload.enable",
+                    "group.streams.assignor.offload.enable"),
+            new Group("descriptions of topologies are not stored", "group.streams.topology.description.plugin.class"),
             new Group(
                     "a request that has stopped waiting is removed at once",
                     "fetch.purgatory.purge.interval.requests",

@@ -117,6 +117,7 @@ public final class PluginClasses {
                 .map(entry -> entry.getValue().toString().trim());
         return isOfBuiltIn(key)
                 || AuthorizerKeys.isPlugin(config)
+                || GroupKeys.hasPlugins(config)
                 || Stream.concat(ofBroker, ofListeners)
                         .anyMatch(name -> KAFKAS_OWN.stream().noneMatch(name::startsWith));
     }

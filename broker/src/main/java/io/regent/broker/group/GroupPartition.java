@@ -86,6 +86,7 @@ final class GroupPartition {
     private final GroupTimers timers;
     private final GroupCoordinatorShard groups;
     private final GroupDeletions deletions;
+    private final GroupCounter counter;
     /** Partitions whose offsets are removed when the groups are loaded. At most all of the cluster. */
     private final Set<TopicPartition> deletedDuringLoad = new HashSet<>();
 
@@ -107,19 +108,24 @@ final class GroupPartition {
                 context, environment.background(), (name, task) -> read(shard -> runUnrequested(task::generate)));
         SnapshotRegistry snapshots = new SnapshotRegistry(context);
         this.groups = new GroupCoordinatorShard.Builder(
-                        environment.settings().coordinator(),
-                        environment.settings().groups())
+                        environment.settings().shard().coordinator(),
+                        environment.settings().shard().groups())
                 .withAuthorizerPlugin(RegexAuthorizer.of(environment.context()))
                 .withExecutor(tasks)
                 .withLogContext(context)
                 .withSnapshotRegistry(snapshots)
                 .withTime(environment.time())
                 .withTimer(timers)
-                .withCoordinatorMetrics(environment.groupMetrics())
+                .withCoordinatorMetrics(environment.groupMetrics().shards())
                 .withTopicPartition(Relocated.partition(id))
                 .build();
         this.writer = new GroupWriter(events, electedInEpoch, environment, groups, snapshots, this::hasResigned);
         this.deletions = writer.deletions();
+        this.counter = new GroupCounter(
+                groups,
+                environment.timer(),
+                this::submitIfActive,
+                kinds -> environment.groupMetrics().setGroups(id.partition(), kinds));
         changeState(CoordinatorState.LOADING);
     }
 
@@ -188,6 +194,7 @@ final class GroupPartition {
         changeState(CoordinatorState.ACTIVE);
         groups.onLoaded(topics);
         writer.updateMetrics();
+        counter.count();
         if (!deletedDuringLoad.isEmpty()) {
             deleteOffsetsOf(deletedDuringLoad);
             deletedDuringLoad.clear();
@@ -247,6 +254,7 @@ final class GroupPartition {
         changeState(CoordinatorState.CLOSED);
         if (wasActive) {
             writer.close();
+            counter.clear();
             tasks.cancelAll();
             groups.onUnloaded();
             timers.cancelAll();
@@ -353,6 +361,7 @@ final class GroupPartition {
     }
 
     private void deleteOffsetsOf(Set<TopicPartition> deleted) {
+        counter.countSoon();
         List<CoordinatorRecord> tombstones = deletions.ofPartitions(deleted);
         writer.delete(tombstones);
         writer.delete(tombstones.stream()
@@ -384,6 +393,7 @@ final class GroupPartition {
 
     /** Runs a timeout, or applies the result of a background task. */
     private Void runUnrequested(Supplier<CoordinatorResult<Void, CoordinatorRecord>> operation) {
+        counter.countSoon();
         return writer.run(operation).response();
     }
 
@@ -397,6 +407,7 @@ final class GroupPartition {
         events.submit(
                 () -> {
                     requireActive();
+                    counter.countSoon();
                     work.accept(future);
                 },
                 future::completeExceptionally);

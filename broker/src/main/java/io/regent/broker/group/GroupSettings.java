@@ -1,31 +1,95 @@
 package io.regent.broker.group;
 
-import com.google.common.collect.Maps;
-import io.regent.kafka4.coordinator.group.GroupConfigManager;
-import io.regent.kafka4.coordinator.group.GroupCoordinatorConfig;
-import io.regent.kafka4.coordinator.group.modern.share.ShareGroupConfig;
-import java.util.List;
+import com.google.common.base.Suppliers;
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.config.ConfigLayers;
+import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.config.GroupKeys;
+import io.regent.broker.config.KeysWithoutEffect;
+import io.regent.metadata.znode.GroupConfigZnode;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.server.config.AbstractKafkaConfig;
 
-/** The settings of the state machine: those of the broker, and those of each group. */
-record GroupSettings(GroupCoordinatorConfig coordinator, GroupConfigManager groups) {
-    private static final List<String> CLASSIC_KEYS = List.of(
-            "group.initial.rebalance.delay.ms",
-            "group.max.size",
-            "group.min.session.timeout.ms",
-            "group.max.session.timeout.ms",
-            "offset.metadata.max.bytes",
-            "offsets.retention.minutes",
-            "offsets.retention.check.interval.ms");
+/**
+ * The settings of groups: the broker's, and each group's overrides (KIP-848). Kafka 4's classes are loaded at the first use, or at once if a
+ * plug-in has to be checked. Thread-safe.
+ */
+public final class GroupSettings implements DynamicConfig.Listener {
+    private final GroupCoordinatorConfig runtime;
+    private final Supplier<ShardSettings> shard;
+    private volatile AbstractConfig broker;
+    private volatile int consumerIntervalMs;
+    private volatile int streamsIntervalMs;
 
-    static GroupSettings of(AbstractConfig broker) {
-        GroupCoordinatorConfig coordinator = GroupCoordinatorConfig.fromProps(Maps.filterKeys(
-                broker.originals(),
-                key -> CLASSIC_KEYS.contains(key)
-                        || key.startsWith("group.consumer.")
-                        || key.startsWith("group.streams.")));
-        return new GroupSettings(
-                coordinator, new GroupConfigManager(coordinator, ShareGroupConfig.fromProps(Map.of())));
+    /** @throws org.apache.kafka.common.config.ConfigException if an assignor cannot be used */
+    GroupSettings(AbstractConfig config) {
+        follow(config);
+        Map<String, String> values = valuesOf(config);
+        ClassLoader classPath = Utils.getContextOrKafkaClassLoader();
+        runtime = new GroupCoordinatorConfig(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, values, false));
+        shard = Suppliers.memoize(() -> new ShardSettings(
+                values, Assignors.of(config, classPath), () -> consumerIntervalMs, () -> streamsIntervalMs));
+        if (GroupKeys.hasPlugins(config)) {
+            var unused = shard.get();
+        }
+    }
+
+    /** The assignors are left out, since Kafka's classes would try to create them. */
+    private static Map<String, String> valuesOf(AbstractConfig config) {
+        Map<String, ?> all = config.values();
+        return BrokerConfig.definitions().values().stream()
+                .filter(key -> key.name.startsWith("group.") || key.name.startsWith("offset"))
+                .filter(key -> !key.name.endsWith(".assignors")
+                        && KeysWithoutEffect.reason(key.name).isEmpty())
+                .collect(Collectors.toMap(
+                        key -> key.name, key -> ConfigDef.convertToString(all.get(key.name), key.type)));
+    }
+
+    @Override
+    public void configured(ConfigLayers now) {
+        follow(now.effective());
+    }
+
+    private void follow(AbstractConfig config) {
+        broker = config;
+        consumerIntervalMs = config.getInt(GroupKeys.CONSUMER_ASSIGNMENT_INTERVAL);
+        streamsIntervalMs = config.getInt(GroupKeys.STREAMS_ASSIGNMENT_INTERVAL);
+    }
+
+    /** The settings that Regent's own classes read. */
+    GroupCoordinatorConfig runtime() {
+        return runtime;
+    }
+
+    /** The settings that the state machine reads. */
+    ShardSettings shard() {
+        return shard.get();
+    }
+
+    /** Applies the content of a {@link GroupConfigZnode}. A value beyond this broker's bounds is replaced by the bound. */
+    public void configure(String znodeName, Map<String, String> stored) {
+        shard().configure(znodeName, GroupConfigZnode.overrides(stored));
+    }
+
+    /** @throws org.apache.kafka.common.errors.InvalidConfigurationException if a group cannot have these overrides */
+    public void validate(Map<String, String> overrides) {
+        shard().validate(overrides);
+    }
+
+    /** The keys that a group can override. Their defaults are the current values of this broker. */
+    public Map<String, ConfigKey> keys() {
+        return shard().keys(broker.values());
+    }
+
+    /** The key of the broker from which a key of a group gets its default. */
+    public String brokerKey(String groupKey) {
+        return ShardSettings.brokerKey(groupKey);
     }
 }

@@ -370,6 +370,6 @@ final class GroupWriter {
     }
 
     void updateMetrics() {
-        environment.groupMetrics().onUpdateLastCommittedOffset(Relocated.partition(id), GroupPartition.LATEST);
+        environment.groupMetrics().shards().onUpdateLastCommittedOffset(Relocated.partition(id), GroupPartition.LATEST);
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.broker.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.regent.broker.config.GroupKeys;
 import io.regent.broker.replica.control.LeadershipListener;
 import io.regent.metadata.Feature;
 import java.util.Collection;
@@ -60,15 +61,14 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
     private final GroupRequests requests;
     private final GroupMetrics groupMetrics;
     private final GroupCoordinatorRuntimeMetrics partitionMetrics;
-    private final Timer timer = new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator"));
+    private final Timer timer;
     private final MultiThreadedEventProcessor events;
     private final GroupPartition.Environment environment;
     /** Runs one load at a time, as Kafka does, since each needs a buffer and much of a disk's throughput. */
     private final ScheduledThreadPoolExecutor loads = newLoads();
 
-    /** Matches regular expressions. Each group has at most one task at a time, and the thread starts with the first. */
-    private final ExecutorService background = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().daemon().name("group-regex-resolver").factory());
+    /** Matches regular expressions. Each group has at most one task at a time, and the threads start with the first tasks. */
+    private final ExecutorService background;
 
     private final Map<Integer, LedPartition> led = new ConcurrentHashMap<>();
     private volatile int partitionCount;
@@ -86,10 +86,15 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
             Metrics metrics,
             MetricsRegistry registry,
             GroupContext context) {
+        GroupSettings settings = new GroupSettings(config);
+        this.timer = new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator"));
         this.logs = logs;
-        this.config = new GroupCoordinatorConfig(config);
+        this.config = settings.runtime();
+        this.background = Executors.newFixedThreadPool(
+                config.getInt(GroupKeys.BACKGROUND_THREADS),
+                Thread.ofPlatform().daemon().name("group-regex-resolver-", 0).factory());
         this.requests = new GroupRequests(this, this.config, context.metadata());
-        this.groupMetrics = new GroupMetrics(registry);
+        this.groupMetrics = new GroupMetrics(registry, metrics);
         this.partitionMetrics = new GroupCoordinatorRuntimeMetrics(metrics);
         this.events = new MultiThreadedEventProcessor(
                 new LogContext("[GroupCoordinator id=" + brokerId + "] "),
@@ -107,7 +112,7 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
                 io.regent.kafka4.common.utils.Time.SYSTEM,
                 groupMetrics,
                 partitionMetrics,
-                GroupSettings.of(config),
+                settings,
                 context,
                 new GroupTopics(context),
                 GroupMemory.Budget.ofHeap(),
@@ -149,12 +154,16 @@ public final class LocalGroupCoordinator implements LeadershipListener, AutoClos
         return requests;
     }
 
+    public GroupSettings settings() {
+        return environment.settings();
+    }
+
     boolean isActive() {
         return active;
     }
 
     Set<String> assignorNames() {
-        return environment.settings().coordinator().consumerGroupAssignors().stream()
+        return environment.settings().shard().coordinator().consumerGroupAssignors().stream()
                 .map(assignor -> assignor.name())
                 .collect(Collectors.toSet());
     }

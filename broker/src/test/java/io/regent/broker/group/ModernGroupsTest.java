@@ -19,12 +19,14 @@ import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
 import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import io.regent.metadata.Feature;
 import io.regent.metadata.RetirementReport;
+import io.regent.metadata.znode.GroupConfigZnode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -98,6 +100,56 @@ class ModernGroupsTest {
 
         announce(3, 1);
         assertThat(partitionsOf(replicated(heartbeat(of(GROUP, "a", epoch))))).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aPluginThatWasCompiledAgainstKafkaAssigns() throws Exception {
+        restartWith(Map.of(
+                "group.consumer.assignors",
+                GroupSettingsTest.OnePartition.class.getName() + ",range",
+                "one.partition",
+                "1"));
+        assertThat(partitionsOf(join(GROUP, "a"))).containsExactly(1);
+        assertThat(partitionsOf(replicated(heartbeat(joining("other", "b").setServerAssignor("range")))))
+                .containsExactly(0, 1);
+    }
+
+    @Test
+    void aGroupsOverrideReachesOnlyItsMembers() {
+        groups.settings().configure(GroupConfigZnode.name("a/b"), Map.of("consumer.heartbeat.interval.ms", " 7000"));
+        assertThat(join("a/b", "a").heartbeatIntervalMs()).isEqualTo(7_000);
+        assertThat(join("a%2Fb", "a").heartbeatIntervalMs()).isEqualTo(5_000);
+    }
+
+    @Test
+    void theMetricsFollowChangesLoadsAndResignations() {
+        join(GROUP, "a");
+        replicated(groups.commit("simple", 0, 1));
+        groups.expire(GroupCounter.DELAY_MS);
+        Set<String> counts = Set.of(
+                "group-count{protocol=classic}",
+                "group-count{protocol=consumer}",
+                "classic-group-count{state=Empty}",
+                "consumer-group-count{state=Stable}",
+                "offset-count{}");
+        assertThat(metricsThatAreOne()).containsAll(counts);
+        groups.reload();
+        assertThat(metricsThatAreOne()).containsAll(counts);
+        groups.resign();
+        assertThat(metricsThatAreOne()).containsOnly("offset-commit-count{}", "consumer-group-rebalance-count{}");
+    }
+
+    private List<String> metricsThatAreOne() {
+        return groups.metrics.metrics().values().stream()
+                .filter(metric -> ((Number) metric.metricValue()).doubleValue() == 1)
+                .map(metric -> metric.metricName().name() + metric.metricName().tags())
+                .toList();
+    }
+
+    private void restartWith(Map<String, String> settings) throws Exception {
+        groups.close();
+        groups = new SteppedGroups(dir.resolve("second"), Map.of(), settings);
+        announce(2, 1, 2);
     }
 
     @Test

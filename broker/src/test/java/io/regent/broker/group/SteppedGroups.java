@@ -54,7 +54,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
@@ -73,6 +72,7 @@ final class SteppedGroups implements AutoCloseable {
     private static final long CLEAN_UP_MS = 12_345;
 
     final FakeTime time = new FakeTime(1_700_000_000_000L);
+    final Metrics metrics = new Metrics();
     final LoggedPartitions partitions;
     final MetadataCache metadata = new MetadataCache();
     final GroupMemory.Budget budget = new GroupMemory.Budget(1_000_000, new AtomicLong());
@@ -88,29 +88,34 @@ final class SteppedGroups implements AutoCloseable {
     }
 
     SteppedGroups(Path dir, Map<String, String> logSettings) {
+        this(dir, logSettings, Map.of());
+    }
+
+    SteppedGroups(Path dir, Map<String, String> logSettings, Map<String, String> brokerSettings) {
         partitions = new LoggedPartitions(dir, logSettings);
         partitions.replicating = false;
-        Metrics metrics = new Metrics();
-        Map<String, String> settings = Map.of(
+        Map<String, String> settings = new HashMap<>(Map.of(
                 "offsets.retention.minutes",
                 "1",
                 "offsets.retention.check.interval.ms",
                 "" + CLEAN_UP_MS,
                 "group.consumer.assignment.interval.ms",
-                "0");
+                "0"));
+        settings.putAll(brokerSettings);
         AbstractConfig config = LoggedPartitions.config(dir, COMMIT_TIMEOUT_MS, settings);
         GroupContext context =
                 new GroupContext(metadata, new UnannouncedTopics(metadata, List.of(TOPIC)), Optional.empty());
+        GroupSettings groupSettings = new GroupSettings(config);
         environment = new GroupPartition.Environment(
-                new GroupCoordinatorConfig(config),
-                (short) -1,
+                groupSettings.runtime(),
+                config.getShort("offsets.commit.required.acks"),
                 partitions,
                 new Events(),
                 new Timeouts(),
                 new Clock(),
-                new GroupMetrics(new MetricsRegistry()),
+                new GroupMetrics(new MetricsRegistry(), metrics),
                 new GroupCoordinatorRuntimeMetrics(metrics),
-                GroupSettings.of(config),
+                groupSettings,
                 context,
                 new GroupTopics(context),
                 budget,
@@ -145,6 +150,10 @@ final class SteppedGroups implements AutoCloseable {
         resign();
         elect();
         load();
+    }
+
+    GroupSettings settings() {
+        return environment.settings();
     }
 
     GroupPartition partition() {

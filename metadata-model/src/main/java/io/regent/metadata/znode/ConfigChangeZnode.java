@@ -1,6 +1,7 @@
 package io.regent.metadata.znode;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 
 /** {@code /config/changes/config_change_NNNNNNNNNN}, sequential: notifies brokers of an entity whose configuration changed. */
 public final class ConfigChangeZnode {
@@ -13,10 +14,16 @@ public final class ConfigChangeZnode {
 
     private static final int FORMAT_VERSION = 2;
 
+    /** Kafka's brokers log an error for an unknown type of entity, but skip data that is not JSON. So a group's notification is plain text. */
+    private static final String OF_GROUP = "groups/";
+
     private ConfigChangeZnode() {}
 
     /** A notification of {@code TYPE/NAME}, such as {@code users/alice}. */
     public static byte[] encode(String entityPath) {
+        if (entityPath.startsWith(OF_GROUP)) {
+            return entityPath.getBytes(StandardCharsets.UTF_8);
+        }
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             json.writeStringField("entity_path", entityPath);
@@ -25,7 +32,8 @@ public final class ConfigChangeZnode {
 
     /** The entity of a notification, as {@code TYPE/NAME}; version 1 has type and name in separate fields. */
     public static String decode(String path, byte[] data) throws BadZnodeException {
-        return Json.read(path, data, json -> entityPath(new Fields(path, json)));
+        String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
+        return text.startsWith(OF_GROUP) ? text : Json.read(path, data, json -> entityPath(new Fields(path, json)));
     }
 
     private static String entityPath(Fields fields) throws IOException, BadZnodeException {

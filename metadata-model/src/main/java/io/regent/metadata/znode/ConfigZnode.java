@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * {@code /config/TYPE/NAME}: the configuration overrides of a topic, broker, client, user or IP address.
+ * {@code /config/TYPE/NAME}: the configuration overrides of a topic, broker, client, user, IP address or group.
  *
  * <p>Names are as in the path: percent-encoded if they contain special characters, {@link #DEFAULT_ENTITY} for the default of
  * a type, and {@code NAME/clients/CLIENT} for a client of a user.
@@ -36,7 +36,9 @@ public final class ConfigZnode {
         BROKERS,
         CLIENTS,
         USERS,
-        IPS;
+        IPS,
+        /** Only Regent has these: {@link GroupConfigZnode}. */
+        GROUPS;
 
         /** The parent of all entities of this type. */
         public String parent() {
@@ -46,6 +48,7 @@ public final class ConfigZnode {
                 case CLIENTS -> ROOT + "/clients";
                 case USERS -> ROOT + "/users";
                 case IPS -> ROOT + "/ips";
+                case GROUPS -> ROOT + "/groups";
             };
         }
     }

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -46,12 +45,19 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
                 .register(ApiKeys.ALTER_CONFIGS, Rule.IN_HANDLER, this::legacy);
     }
 
+    private record Resource(ResourceKind type, String name) {
+        /** As in Kafka's error messages. */
+        @Override
+        public String toString() {
+            return "ConfigResource(type=" + type + ", name='" + name + "')";
+        }
+    }
+
     /** A resource as the request names it, and the function that alters it. */
-    private record RequestedChange(
-            byte type, String name, Function<ConfigResource, CompletableFuture<Void>> alteration) {
+    private record RequestedChange(byte type, String name, Function<Resource, CompletableFuture<Void>> alteration) {
         /** A resource without a name stands for the default of its type. */
-        ConfigResource resource() {
-            return new ConfigResource(ConfigResource.Type.forId(type), name == null ? "" : name);
+        Resource resource() {
+            return new Resource(ResourceKind.of(type), name == null ? "" : name);
         }
     }
 
@@ -79,7 +85,7 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
     }
 
     private CompletableFuture<Void> incremental(
-            ConfigResource resource,
+            Resource resource,
             IncrementalAlterConfigsRequestData.AlterConfigsResource requested,
             boolean validateOnly,
             Access access) {
@@ -90,6 +96,7 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
         return switch (resource.type()) {
             case TOPIC -> alterations.ofTopic(resource.name(), change, validateOnly);
             case BROKER -> alterations.ofBroker(resource.name(), change, validateOnly);
+            case GROUP -> alterations.ofGroup(resource.name(), change, validateOnly);
             case BROKER_LOGGER -> {
                 ConfigAlterations.requireThisBroker(resource.name(), brokerId);
                 loggers.alter(change, validateOnly);
@@ -123,7 +130,7 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
     }
 
     private CompletableFuture<Void> legacy(
-            ConfigResource resource,
+            Resource resource,
             AlterConfigsRequestData.AlterConfigsResource requested,
             boolean validateOnly,
             Access access) {
@@ -140,6 +147,8 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
         return switch (resource.type()) {
             case TOPIC ->
                 alterations.ofTopic(resource.name(), new ConfigAlterations.Replacement(replacement), validateOnly);
+            case GROUP ->
+                alterations.ofGroup(resource.name(), new ConfigAlterations.Replacement(replacement), validateOnly);
             case BROKER ->
                 alterations.ofBroker(resource.name(), new ConfigAlterations.Replacement(replacement), validateOnly);
             default -> throw unknown(requested.resourceType());
@@ -154,7 +163,7 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
             Request request,
             List<RequestedChange> requested,
             Function<List<ChangeResult>, AbstractResponse> toResponse) {
-        Set<ConfigResource> repeated =
+        Set<Resource> repeated =
                 repeated(requested.stream().map(RequestedChange::resource).toList());
         List<CompletableFuture<ChangeResult>> altering = requested.stream()
                 .map(one -> outcome(one, repeated).thenApply(outcome -> new ChangeResult(one.type, one.name, outcome)))
@@ -166,15 +175,15 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
                         altering.stream().map(CompletableFuture::join).toList()));
     }
 
-    private static Set<ConfigResource> repeated(List<ConfigResource> resources) {
-        Set<ConfigResource> seen = new HashSet<>();
-        Set<ConfigResource> repeated = new HashSet<>();
+    private static Set<Resource> repeated(List<Resource> resources) {
+        Set<Resource> seen = new HashSet<>();
+        Set<Resource> repeated = new HashSet<>();
         resources.stream().filter(resource -> !seen.add(resource)).forEach(repeated::add);
         return repeated;
     }
 
-    private static CompletableFuture<ApiError> outcome(RequestedChange requested, Set<ConfigResource> repeated) {
-        ConfigResource resource = requested.resource();
+    private static CompletableFuture<ApiError> outcome(RequestedChange requested, Set<Resource> repeated) {
+        Resource resource = requested.resource();
         return Responses.errorOf(
                 () -> {
                     if (repeated.contains(resource)) {
@@ -185,7 +194,7 @@ public record AlterConfigsHandler(int brokerId, ConfigAlterations alterations, L
                 cause -> refusal(resource, cause));
     }
 
-    private static ApiError refusal(ConfigResource resource, Throwable cause) {
+    private static ApiError refusal(Resource resource, Throwable cause) {
         if (cause instanceof ConfigException || cause instanceof IllegalArgumentException) {
             return ApiError.fromThrowable(new InvalidConfigurationException(
                     "Invalid config value for resource " + resource + ": " + cause.getMessage()));

@@ -4,14 +4,17 @@ import com.google.common.collect.Maps;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.StoredPasswords;
+import io.regent.broker.group.GroupSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.plugin.Policies;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.metadata.znode.GroupConfigZnode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -21,7 +24,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Alters the dynamic configuration of a topic, of this broker or of all brokers, after validating the result as a
+ * Alters the dynamic configuration of a topic, of a group, of this broker or of all brokers, after validating the result as a
  * whole.
  *
  * <p>Any thread may call it; no call blocks. As in Kafka's ZooKeeper mode, each broker writes changes to ZooKeeper
@@ -33,6 +36,7 @@ public record ConfigAlterations(
         ConfigStore store,
         DynamicConfig config,
         TopicConfigs topics,
+        GroupSettings groups,
         Policies policies) {
 
     /** What a request wants for one resource. */
@@ -77,17 +81,54 @@ public record ConfigAlterations(
             topics.validate(after);
             return after;
         };
-        if (!validateOnly && !policies.checksConfigs()) {
-            return write(EntityType.TOPICS, name, change);
-        }
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        // The policy sees the change once and in advance, since the store may repeat it, on a thread that must not
-        // block.
-        CompletableFuture<Void> allowed = store.read(EntityType.TOPICS, name)
-                .thenAcceptAsync(
-                        before -> policies.check(resource, alteration.requested(), change.apply(before)),
-                        policies.executor());
-        return validateOnly ? allowed : allowed.thenCompose(done -> write(EntityType.TOPICS, name, change));
+        return alter(
+                EntityType.TOPICS,
+                name,
+                change,
+                after -> policies.check(resource, alteration.requested(), after),
+                validateOnly);
+    }
+
+    /**
+     * Alters the overrides of a group, which need not exist.
+     *
+     * @return fails with INVALID_CONFIG for a bad key or value
+     */
+    CompletableFuture<Void> ofGroup(String name, Alteration alteration, boolean validateOnly) {
+        if (name.isEmpty()) {
+            throw new InvalidRequestException("Default group resources are not allowed.");
+        }
+        Map<String, ConfigKey> keys = groups.keys();
+        UnaryOperator<Map<String, String>> change = stored -> {
+            Map<String, String> after =
+                    alteration.apply(GroupConfigZnode.overrides(stored), key -> Optional.ofNullable(keys.get(key)));
+            groups.validate(after);
+            return GroupConfigZnode.stored(name, after);
+        };
+        // The interface of policies is that of Kafka 3.9, which has no type for groups.
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.UNKNOWN, name);
+        return alter(
+                EntityType.GROUPS,
+                GroupConfigZnode.name(name),
+                change,
+                after -> policies.check(resource, alteration.requested(), after),
+                validateOnly);
+    }
+
+    /** The policy sees the result once and in advance, since the store may repeat a change, on a thread that must not block. */
+    private CompletableFuture<Void> alter(
+            EntityType type,
+            String name,
+            UnaryOperator<Map<String, String>> change,
+            Consumer<Map<String, String>> policy,
+            boolean validateOnly) {
+        if (!validateOnly && !policies.checksConfigs()) {
+            return write(type, name, change);
+        }
+        CompletableFuture<Void> allowed = store.read(type, name)
+                .thenAcceptAsync(before -> policy.accept(change.apply(before)), policies.executor());
+        return validateOnly ? allowed : allowed.thenCompose(done -> write(type, name, change));
     }
 
     /**

@@ -3,6 +3,8 @@ package io.regent.broker.api.config;
 import io.regent.broker.config.ConfigLayers;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
+import io.regent.broker.config.GroupKeys;
+import io.regent.broker.group.GroupSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,14 +31,19 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * <p>Any thread may call it. Values of passwords and of unknown keys are never shown.
  */
 public final class ConfigEntries {
+    /** The source of a value that is set for a group. The enum of Kafka 3.9 lacks it. */
+    private static final byte GROUP_CONFIG = 8;
+
     private final DynamicConfig config;
     private final DynamicKeys keys;
     private final TopicConfigs topics;
+    private final GroupSettings groups;
 
-    public ConfigEntries(DynamicConfig config, TopicConfigs topics) {
+    public ConfigEntries(DynamicConfig config, TopicConfigs topics, GroupSettings groups) {
         this.config = config;
         this.keys = config.keys();
         this.topics = topics;
+        this.groups = groups;
     }
 
     /** All keys of a topic with these overrides, by name. */
@@ -81,6 +88,33 @@ public final class ConfigEntries {
                 .toList();
     }
 
+    /** All keys of a group with these overrides, by name. Internal keys are shown only if they are set. */
+    List<DescribeConfigsResourceResult> ofGroup(Map<String, String> overrides) {
+        List<DescribeConfigsResourceResult> entries = new ArrayList<>();
+        new TreeMap<>(groups.keys()).forEach((name, key) -> {
+            DescribeConfigsResourceResult entry = groupEntry(key, Optional.ofNullable(overrides.get(name)));
+            if (!key.internalConfig || entry.configSource() != ConfigSource.DEFAULT_CONFIG.id()) {
+                entries.add(entry);
+            }
+        });
+        return entries;
+    }
+
+    private DescribeConfigsResourceResult groupEntry(ConfigKey key, Optional<String> override) {
+        Object value = override.map(given -> ConfigDef.parseType(key.name, given, key.type))
+                .orElse(key.defaultValue);
+        String text = shown(value, Optional.of(key.type));
+        List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
+        if (override.isPresent()) {
+            synonyms.add(new DescribeConfigsSynonym()
+                    .setName(key.name)
+                    .setValue(text)
+                    .setSource(GROUP_CONFIG));
+        }
+        synonyms.addAll(brokerSynonyms(config.layers(), groups.brokerKey(key.name)));
+        return entry(key.name, text, Optional.of(key.type), synonyms).setDocumentation(key.documentation);
+    }
+
     /** All keys of this broker, by name. */
     List<DescribeConfigsResourceResult> ofBroker() {
         ConfigLayers layers = config.layers();
@@ -88,6 +122,7 @@ public final class ConfigEntries {
         keys.shown().forEach(key -> names.add(key.name));
         Map<String, Object> values = new HashMap<>(layers.effective().originals());
         values.putAll(layers.effective().nonInternalValues());
+        GroupKeys.NEWER_DEFAULTS.forEach(values::putIfAbsent);
         return names.stream()
                 .map(name ->
                         brokerEntry(name, brokerValue(layers, name, values.get(name)), brokerSynonyms(layers, name)))
@@ -140,7 +175,7 @@ public final class ConfigEntries {
         for (String name : names) {
             keys.definition(name)
                     .filter(known -> keys.isFixed(name) && known.hasDefault() && known.defaultValue != null)
-                    .map(known -> shown(known.defaultValue, Optional.of(known.type)))
+                    .map(known -> shown(GroupKeys.defaultOf(known), Optional.of(known.type)))
                     .ifPresent(value -> synonyms.add(synonym(name, value, ConfigSource.DEFAULT_CONFIG)));
         }
         return synonyms.stream()

@@ -7,12 +7,12 @@ import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.metadata.znode.GroupConfigZnode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves DescribeConfigs for topics, for this broker, for all brokers, and for loggers (KIP-133, KIP-226, KIP-412).
+ * Serves DescribeConfigs for topics, for groups, for this broker, for all brokers, and for loggers (KIP-133, KIP-226, KIP-412).
  *
  * <p>Any request thread may call it; a topic's overrides are read from ZooKeeper without blocking the thread.
  */
@@ -46,8 +46,10 @@ public record DescribeConfigsHandler(
         DescribeConfigsRequestData data = body.data();
         SharedEntries<DescribeConfigsResourceResult> ofTopics =
                 new SharedEntries<>(overrides -> trimmed(entries.ofTopic(overrides), data));
+        SharedEntries<DescribeConfigsResourceResult> ofGroups =
+                new SharedEntries<>(overrides -> trimmed(entries.ofGroup(overrides), data));
         List<CompletableFuture<DescribeConfigsResult>> results = data.resources().stream()
-                .map(resource -> describe(resource, data, request.access(), ofTopics))
+                .map(resource -> describe(resource, data, request.access(), ofTopics, ofGroups))
                 .toList();
         Responses.sendWhenDone(
                 CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)),
@@ -61,15 +63,16 @@ public record DescribeConfigsHandler(
             DescribeConfigsResource resource,
             DescribeConfigsRequestData request,
             Access access,
-            SharedEntries<DescribeConfigsResourceResult> ofTopics) {
+            SharedEntries<DescribeConfigsResourceResult> ofTopics,
+            SharedEntries<DescribeConfigsResourceResult> ofGroups) {
         CompletableFuture<List<DescribeConfigsResourceResult>> described;
         try {
             ConfigRights.require(
                     access,
                     AclOperation.DESCRIBE_CONFIGS,
-                    ConfigResource.Type.forId(resource.resourceType()),
+                    ResourceKind.of(resource.resourceType()),
                     resource.resourceName());
-            described = entries(resource, request, ofTopics);
+            described = entries(resource, request, ofTopics, ofGroups);
         } catch (ApiException refused) {
             described = CompletableFuture.failedFuture(refused);
         }
@@ -83,11 +86,13 @@ public record DescribeConfigsHandler(
     private CompletableFuture<List<DescribeConfigsResourceResult>> entries(
             DescribeConfigsResource resource,
             DescribeConfigsRequestData request,
-            SharedEntries<DescribeConfigsResourceResult> ofTopics) {
+            SharedEntries<DescribeConfigsResourceResult> ofTopics,
+            SharedEntries<DescribeConfigsResourceResult> ofGroups) {
         String name = resource.resourceName();
-        ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
+        ResourceKind type = ResourceKind.of(resource.resourceType());
         return switch (type) {
             case TOPIC -> overridesOf(name).thenApply(ofTopics::of);
+            case GROUP -> overridesOfGroup(name).thenApply(ofGroups::of);
             case BROKER -> CompletableFuture.completedFuture(trimmed(ofBroker(name), request));
             case BROKER_LOGGER -> CompletableFuture.completedFuture(trimmed(ofLoggers(name), request));
             default -> throw new InvalidRequestException("Unsupported resource type: " + type);
@@ -100,6 +105,14 @@ public record DescribeConfigsHandler(
             throw new UnknownTopicOrPartitionException("The topic '" + name + "' does not exist.");
         }
         return store.read(EntityType.TOPICS, name);
+    }
+
+    /** As in Kafka, the group need not exist. */
+    private CompletableFuture<Map<String, String>> overridesOfGroup(String name) {
+        if (name.isEmpty()) {
+            throw new InvalidRequestException("Group name must not be empty");
+        }
+        return store.read(EntityType.GROUPS, GroupConfigZnode.name(name)).thenApply(GroupConfigZnode::overrides);
     }
 
     /** An empty name stands for the dynamic configuration of all brokers. */

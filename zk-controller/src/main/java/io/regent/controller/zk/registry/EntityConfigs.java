@@ -160,7 +160,7 @@ public final class EntityConfigs {
         Optional<Znode> found = read.get(0);
         boolean removable = empty && wanted.type() != EntityType.TOPICS && wanted.type() != EntityType.BROKERS;
         if (removable && found.isPresent()) {
-            removals(found.get(), read).forEach(removal -> alternatives.add(announced(wanted, removal)));
+            removals(wanted.type(), found.get(), read).forEach(removal -> alternatives.add(announced(wanted, removal)));
         }
         List<Op> write = new ArrayList<>();
         if (wanted.type() == EntityType.TOPICS) {
@@ -183,9 +183,9 @@ public final class EntityConfigs {
     }
 
     /** Removes an entity without overrides, and its parents if they are empty then, so that unused znodes do not accumulate. */
-    private static List<List<Op>> removals(Znode znode, List<Optional<Znode>> read) {
+    private static List<List<Op>> removals(EntityType type, Znode znode, List<Optional<Znode>> read) {
         Op self = Op.delete(znode.path(), znode.version());
-        if (read.size() == 1) {
+        if (type != EntityType.USERS || read.size() == 1) {
             return List.of(List.of(self));
         }
         List<List<Op>> removals = new ArrayList<>();
@@ -216,8 +216,11 @@ public final class EntityConfigs {
         return ZnodeAcls.create(path, data, mode);
     }
 
-    /** The parents that exist only for a user's clients, nearest first; empty for other entities. */
+    /** The parents that are created with their first child, nearest first: those of groups, and of a user's clients. */
     private static List<String> optionalParents(EntityType type, String name) {
+        if (type == EntityType.GROUPS) {
+            return List.of(type.parent());
+        }
         int clients = type == EntityType.USERS ? name.indexOf(EntityNames.CLIENTS + "/") : -1;
         if (clients < 0) {
             return List.of();

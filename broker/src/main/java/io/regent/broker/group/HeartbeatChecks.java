@@ -8,8 +8,6 @@ import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData.TopicInf
 import io.regent.kafka4.common.protocol.Errors;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -17,12 +15,6 @@ import java.util.stream.Stream;
  * Clients show the messages to their users, so the wording and the order are those of Kafka.
  */
 final class HeartbeatChecks {
-    /** A compiled expression takes about 50 bytes for each character that it has with its repetitions written out. */
-    static final int MAX_EXPANDED_REGEX_LENGTH = 200_000;
-
-    /** Captures the highest count of a repetition. RE2 refuses counts above 1000. */
-    private static final Pattern REPETITION = Pattern.compile("\\{(?:\\d{1,4},)?(\\d{1,4}),?}");
-
     static final int JOINING = 0;
     private static final int LEAVING_TEMPORARILY = -2;
     private static final int NO_TIMEOUT = -1;
@@ -45,7 +37,7 @@ final class HeartbeatChecks {
                     "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.");
         }
         if (heartbeat.subscribedTopicRegex() != null) {
-            checkExpansion(heartbeat.subscribedTopicRegex());
+            RegexLimits.check(heartbeat.subscribedTopicRegex());
         }
     }
 
@@ -53,27 +45,6 @@ final class HeartbeatChecks {
         if (!offered.contains(assignor)) {
             throw Errors.UNSUPPORTED_ASSIGNOR.exception("ServerAssignor %s is not supported. Supported assignors: %s."
                     .formatted(assignor, String.join(", ", offered)));
-        }
-    }
-
-    /**
-     * RE2/J writes counted repetitions out without a limit, so three nested ones can fill any heap. This upper bound needs no parser:
-     * it assumes that a repeated group or quotation holds everything before it.
-     */
-    private static void checkExpansion(String regex) {
-        long length = 0;
-        int read = 0;
-        Matcher repetition = REPETITION.matcher(regex);
-        while (repetition.find()) {
-            int at = repetition.start();
-            int count = Math.max(1, Integer.parseInt(repetition.group(1)));
-            length += at - read;
-            length = regex.startsWith(")", at - 1) || regex.startsWith("\\E", at - 2) ? length * count : length + count;
-            read = repetition.end();
-            if (length > MAX_EXPANDED_REGEX_LENGTH) {
-                throw Errors.INVALID_REGULAR_EXPRESSION.exception(
-                        "SubscribedTopicRegex has too many counted repetitions. Use * or + instead of {n,m}.");
-            }
         }
     }
 

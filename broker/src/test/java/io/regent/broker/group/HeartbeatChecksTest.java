@@ -79,7 +79,14 @@ class HeartbeatChecksTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"((a{1000}){1000}){1000}", "((a{1,999}){999,}){0,9}", "a{1000}\\Q\\E{1000}", "a{1000}(?i){1000}"
+            strings = {
+                "((a{1000}){1000}){1000}",
+                "((a{1,999}){999,}){0,9}",
+                "a{1000}\\Q\\E{1000}",
+                "a{1000}?(?i){1000}",
+                "(a{1000}[(]\\(\\Q(\\E){1000}",
+                "(a{1000}[][:alpha:](]){1000}",
+                "[+-[:a:](a{1000}){1000}]"
             })
     void anExpressionThatWouldFillTheHeapIsRefused(String regex) {
         assertThatThrownBy(() -> HeartbeatChecks.check(consumer().setSubscribedTopicRegex(regex), (short) 1))
@@ -91,12 +98,21 @@ class HeartbeatChecksTest {
             strings = {
                 "",
                 "orders-.*",
+                "(a){1,20}|(b){1,20}|(c){1,20}|(d){1,20}|(e){1,20}",
                 "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}",
                 "(\\w{1,249}\\.){1,10}\\w{1,249}(-v\\d{1,3}){0,2}"
             })
     void usualExpressionsPass(String regex) {
         assertThatCode(() -> HeartbeatChecks.check(consumer().setSubscribedTopicRegex(regex), (short) 1))
                 .doesNotThrowAnyException();
+    }
+
+    @Test
+    void anExpressionMayBeLongButNotDeep() {
+        RegexLimits.check("(topic)|".repeat(4_000));
+        RegexLimits.check("[" + "a-z".repeat(10_000) + "]");
+        assertThatThrownBy(() -> RegexLimits.check("(".repeat(15_000) + ")".repeat(15_000)))
+                .hasMessageContaining("nested groups");
     }
 
     private static ConsumerGroupHeartbeatRequestData consumer() {

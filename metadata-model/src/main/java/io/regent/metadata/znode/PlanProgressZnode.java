@@ -65,8 +65,12 @@ public final class PlanProgressZnode {
         json.writeNumberField("bytes_per_second", transfer.bytesPerSecond());
         Fields.write(json, "seconds_left", transfer.secondsLeft());
         Fields.writeTexts(json, "notes", status.notes());
-        json.writeBooleanField("stuck", status.isStuck());
-        Fields.write(json, "awaited", Replicas.of(status.awaited()));
+        if (status.isStuck()) {
+            json.writeBooleanField("stuck", true);
+        }
+        if (!status.awaited().isEmpty()) {
+            Fields.write(json, "awaited", Replicas.of(status.awaited()));
+        }
     }
 
     public static PlanProgress decode(byte[] data) throws BadZnodeException {

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Features in a cluster whose operator decides on them. */
+/** Features in a running cluster. */
 @Tag("thorough")
 class FeatureGateTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -95,6 +95,26 @@ class FeatureGateTest {
         awaitJoined("billing");
         assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
                 .containsOnlyKeys("group.version");
+    }
+
+    @Test
+    void aClientThatMayEnableItsFeatureWaitsForAnOfflineBroker() throws Exception {
+        BrokerServer other = cluster.start(3);
+        broker = cluster.start(2, Map.of(RegentConfigs.FEATURES_AUTO_ENABLE_CONFIG, "true"));
+        List<Integer> replicas = List.of(2, 3);
+        await().atMost(TIMEOUT).until(() -> broker.liveBrokerIds().containsAll(replicas));
+        admin.createTopics(List.of(new NewTopic("__consumer_offsets", Map.of(0, replicas, 1, replicas, 2, replicas))))
+                .all()
+                .get();
+        other.shutdown();
+        await().atMost(TIMEOUT).until(() -> !broker.liveBrokerIds().contains(3));
+
+        assertThat(heartbeat("billing", 0)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(features().active()).isEmpty();
+
+        cluster.start(3);
+        awaitJoined("billing");
+        assertThat(features().active()).containsExactly(Feature.GROUP);
     }
 
     @Test
@@ -203,7 +223,7 @@ class FeatureGateTest {
                 BlockingSender sender =
                         new BlockingSender("invoices", security, (int) TIMEOUT.toMillis(), Time.SYSTEM)) {
             return Iterables.getOnlyElement(sender.send(
-                            new Node(1, address.getHost(), address.getPort()),
+                            new Node(broker.brokerId(), address.getHost(), address.getPort()),
                             new ConsumerGroupHeartbeatRequest.Builder(data),
                             BlockingSender.Interruption.NONE)
                     .responseBody()

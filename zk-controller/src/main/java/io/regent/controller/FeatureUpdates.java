@@ -110,6 +110,8 @@ record FeatureUpdates(Term term) {
         controllers.stream()
                 .filter(node -> !feature.isSupportedBy(node))
                 .forEach(node -> reasons.add("controller " + node.id() + " runs an older version of Regent"));
+        // Clients that wait for the feature try again if brokers are merely offline.
+        ErrorCode error = reasons.isEmpty() ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_UPDATE_VERSION;
         now.topic(OFFSETS).stream()
                 .flatMap(topic -> topic.brokers().stream())
                 .filter(id -> now.registration(id).isEmpty())
@@ -117,7 +119,8 @@ record FeatureUpdates(Term term) {
                 .forEach(id ->
                         reasons.add("broker " + id + " is offline and could return with a replica of " + OFFSETS));
         if (!reasons.isEmpty()) {
-            return invalid(
+            return Outcome.refused(
+                    error,
                     feature + " needs a version of Regent that supports it on every node, but " + some(reasons) + ".");
         }
         return now.protocol().hasTopicIds()

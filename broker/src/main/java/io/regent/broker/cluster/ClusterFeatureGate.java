@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -82,10 +81,6 @@ public final class ClusterFeatureGate implements FeatureGate {
         String name = client.get().replaceAll("\\p{Cntrl}", "?");
         return attempt(feature, name).exceptionally(failure -> {
             Throwable cause = Errors.maybeUnwrapException(failure);
-            if (!(cause instanceof UnsupportedVersionException)) {
-                throw new CoordinatorNotAvailableException(
-                        "The state of the feature " + feature + " is not known: " + cause.getMessage());
-            }
             if (isFirstRefusal(feature, name)) {
                 LOG.warn(
                         "Refused the client {}, which uses group.protocol={}. {}",
@@ -93,7 +88,10 @@ public final class ClusterFeatureGate implements FeatureGate {
                         feature.groupType(),
                         cause.getMessage());
             }
-            throw new CompletionException(cause);
+            throw cause instanceof UnsupportedVersionException fatal
+                    ? fatal
+                    : new CoordinatorNotAvailableException(
+                            "The feature " + feature + " is not available yet: " + cause.getMessage());
         });
     }
 
@@ -126,7 +124,8 @@ public final class ClusterFeatureGate implements FeatureGate {
                 .thenCompose(response -> {
                     ApiError error = errorOf((UpdateFeaturesResponse) response.responseBody());
                     if (error.isFailure()) {
-                        throw error.error().exception() instanceof RetriableException
+                        throw error.is(Errors.BROKER_NOT_AVAILABLE)
+                                        || error.error().exception() instanceof RetriableException
                                 ? error.exception()
                                 : disabled(
                                         feature,

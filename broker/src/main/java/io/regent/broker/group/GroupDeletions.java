@@ -12,6 +12,7 @@ import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
+import io.regent.kafka4.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -124,5 +125,22 @@ final class GroupDeletions {
 
     private static CoordinatorRecord tombstone(OffsetCommitKey key) {
         return GroupCoordinatorRecordHelpers.newOffsetCommitTombstoneRecord(key.group(), key.topic(), key.partition());
+    }
+
+    /** The tombstones of all records of a modern group without members, but not of its offsets. The state machine needs the group's own one last. */
+    List<CoordinatorRecord> ofModernRecords(String group, boolean isStreams) {
+        List<CoordinatorRecord> last = isStreams
+                ? List.of(
+                        StreamsCoordinatorRecordHelpers.newStreamsGroupTargetAssignmentMetadataTombstoneRecord(group),
+                        StreamsCoordinatorRecordHelpers.newStreamsGroupEpochTombstoneRecord(group))
+                : List.of(
+                        GroupCoordinatorRecordHelpers.newConsumerGroupTargetAssignmentMetadataTombstoneRecord(group),
+                        GroupCoordinatorRecordHelpers.newConsumerGroupEpochTombstoneRecord(group));
+        return Stream.concat(
+                        memory.keysOf(group).stream()
+                                .map(CoordinatorRecord::tombstone)
+                                .filter(tombstone -> !last.contains(tombstone)),
+                        last.stream())
+                .toList();
     }
 }

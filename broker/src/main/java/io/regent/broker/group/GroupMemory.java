@@ -39,6 +39,11 @@ final class GroupMemory {
         return bytes.containsRow(group);
     }
 
+    /** The keys of the live records of a modern group. */
+    List<ApiMessage> keysOf(String group) {
+        return List.copyOf(bytes.row(group).keySet());
+    }
+
     /**
      * Members that have joined must be able to rebalance and leave, so only what a client adds is refused.
      *

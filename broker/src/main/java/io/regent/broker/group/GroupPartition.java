@@ -153,6 +153,11 @@ final class GroupPartition {
         return deletions.hasOffsets(group);
     }
 
+    /** For use inside an event. */
+    GroupDeletions deletions() {
+        return deletions;
+    }
+
     boolean hasResigned() {
         return resigned;
     }

@@ -3,14 +3,13 @@ package io.regent.broker.group;
 import io.regent.kafka4.common.message.ListGroupsResponseData.ListedGroup;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
-import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
-import io.regent.kafka4.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
 import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import io.regent.metadata.Feature;
 import io.regent.metadata.RetirementReport;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +102,8 @@ public final class GroupRetirement {
                             .forEach(group -> withMembers.add(group.groupId()));
                     return all(groups.stream()
                             .limit(withMembers.isEmpty() ? MAX_GROUPS_PER_STEP : 0)
-                            .map(group -> partition.change(group.groupId(), shard -> toClassic(shard, group))));
+                            .map(group -> partition.change(
+                                    group.groupId(), shard -> toClassic(shard, partition.deletions(), group))));
                 });
     }
 
@@ -117,7 +117,8 @@ public final class GroupRetirement {
     }
 
     /** The group is looked up again, since a classic member may have converted it, or the disabling may have been cancelled. */
-    private CoordinatorResult<Void, CoordinatorRecord> toClassic(GroupCoordinatorShard shard, ListedGroup group) {
+    private CoordinatorResult<Void, CoordinatorRecord> toClassic(
+            GroupCoordinatorShard shard, GroupDeletions deletions, ListedGroup group) {
         String id = group.groupId();
         boolean isStreams = group.groupType().equals(Feature.STREAMS.groupType());
         String state = isStreams
@@ -128,22 +129,12 @@ public final class GroupRetirement {
                 : shard.consumerGroupDescribe(List.of(id), GroupPartition.LATEST)
                         .getFirst()
                         .groupState();
-        if (!EMPTY.equals(state)) {
-            return new CoordinatorResult<>(List.of());
+        List<CoordinatorRecord> records = new ArrayList<>();
+        if (EMPTY.equals(state)) {
+            records.addAll(deletions.ofModernRecords(id, isStreams));
+            records.add(emptyClassicGroup(id));
         }
-        return new CoordinatorResult<>(
-                isStreams
-                        ? List.of(
-                                StreamsCoordinatorRecordHelpers.newStreamsGroupTargetAssignmentMetadataTombstoneRecord(
-                                        id),
-                                StreamsCoordinatorRecordHelpers.newStreamsGroupEpochTombstoneRecord(id),
-                                StreamsCoordinatorRecordHelpers.newStreamsGroupTopologyRecordTombstone(id),
-                                emptyClassicGroup(id))
-                        : List.of(
-                                GroupCoordinatorRecordHelpers.newConsumerGroupTargetAssignmentMetadataTombstoneRecord(
-                                        id),
-                                GroupCoordinatorRecordHelpers.newConsumerGroupEpochTombstoneRecord(id),
-                                emptyClassicGroup(id)));
+        return new CoordinatorResult<>(records);
     }
 
     /** With a protocol type, the retention of the offsets counts from now and not from their commits. */

@@ -13,9 +13,11 @@ import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatResponseData;
 import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
+import io.regent.kafka4.coordinator.group.modern.consumer.ResolvedRegularExpression;
 import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import io.regent.metadata.Feature;
 import io.regent.metadata.RetirementReport;
@@ -184,6 +186,9 @@ class ModernGroupsTest {
     void retirementKeepsOnlyTheOffsetsAndIsReportedWhenReplicatedAlsoAfterAFailover() {
         replicated(heartbeat(joining(GROUP, "a").setSubscribedTopicRegex("ev.*")));
         replicated(heartbeat(of(GROUP, "a", LEAVE_EPOCH)));
+        groups.write(GroupCoordinatorRecordHelpers.newConsumerGroupRegularExpressionRecord(
+                GROUP, "unused.*", ResolvedRegularExpression.EMPTY));
+        groups.reload();
         streamsHeartbeat("app", 0);
         streamsHeartbeat("app", LEAVE_EPOCH);
         replicated(groups.commit(GROUP, 0, 7));

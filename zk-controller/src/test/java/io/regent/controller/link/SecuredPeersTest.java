@@ -173,9 +173,14 @@ class SecuredPeersTest {
     @Test
     void aLoginThatBlocksHereIsNoSilenceAndDoesNotDelayTheProofOfADeath() throws IOException {
         CompletableFuture<Void> kdc = new CompletableFuture<>();
-        security.whenBegun = kdc::join;
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        security.whenBegun = () -> {
+            begun.complete(null);
+            kdc.join();
+        };
         try {
             watch(security, broker.port());
+            until(begun::isDone);
             await().during(Duration.ofMillis(6 * SILENCE_MS)).atMost(TIMEOUT).until(reports::isEmpty);
 
             broker.close();

@@ -6,7 +6,9 @@ import io.regent.kafka4.common.errors.GroupMaxSizeReachedException;
 import io.regent.kafka4.common.protocol.ApiMessage;
 import io.regent.kafka4.common.protocol.ObjectSerializationCache;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -50,13 +52,17 @@ final class GroupMemory {
      * @throws GroupMaxSizeReachedException if these changes add a member or enlarge a subscription, and exceed the budget
      */
     void requireRoom(List<CoordinatorRecord> changes) {
-        if (changes.stream()
-                                .filter(GroupRecords::isChosenByClient)
-                                .mapToLong(this::growth)
-                                .sum()
-                        > 0
+        // The return of a static member writes its record twice.
+        Map<ApiMessage, CoordinatorRecord> last = new HashMap<>();
+        changes.forEach(change -> last.put(change.key(), change));
+        boolean clientAdds = last.values().stream()
+                        .filter(GroupRecords::isChosenByClient)
+                        .mapToLong(this::growth)
+                        .sum()
+                > 0;
+        if (clientAdds
                 && budget.usedBytes().get()
-                                + changes.stream().mapToLong(this::growth).sum()
+                                + last.values().stream().mapToLong(this::growth).sum()
                         > budget.maxBytes()) {
             throw new GroupMaxSizeReachedException("The consumer and streams groups of this broker have reached their "
                     + budget.maxBytes() + " bytes of memory. Delete unused groups, or give the broker a larger heap.");

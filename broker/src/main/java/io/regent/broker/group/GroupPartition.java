@@ -1,6 +1,5 @@
 package io.regent.broker.group;
 
-import io.regent.kafka4.common.Uuid;
 import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import io.regent.kafka4.common.message.OffsetDeleteRequestData;
 import io.regent.kafka4.common.message.OffsetDeleteResponseData;
@@ -18,7 +17,6 @@ import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import io.regent.kafka4.timeline.SnapshotRegistry;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -119,7 +117,8 @@ final class GroupPartition {
                 .withCoordinatorMetrics(environment.groupMetrics().shards())
                 .withTopicPartition(Relocated.partition(id))
                 .build();
-        this.writer = new GroupWriter(events, electedInEpoch, environment, groups, snapshots, this::hasResigned);
+        this.writer =
+                new GroupWriter(events, electedInEpoch, environment, groups, snapshots, timers, this::hasResigned);
         this.deletions = writer.deletions();
         this.counter = new GroupCounter(
                 groups,
@@ -168,10 +167,10 @@ final class GroupPartition {
 
     /** Called when the log is read. Requests are served from then on, or once the topics of its modern groups have arrived. */
     void loaded() {
-        activateWithTopics(stored.highestAssigned());
+        activateWithTopics(new AssignedPartitions(stored.records()));
     }
 
-    private void activateWithTopics(Map<Uuid, Integer> assigned) {
+    private void activateWithTopics(AssignedPartitions assigned) {
         events.submit(() -> {
             if (resigned) {
                 return;
@@ -280,7 +279,7 @@ final class GroupPartition {
     <T> CompletableFuture<T> change(
             String group, Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
         return write(() -> {
-            if (!hasTopics() && !environment.topics().isComplete(Map.of())) {
+            if (!hasTopics() && !environment.topics().isComplete(AssignedPartitions.NONE)) {
                 throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
             }
             updateTopics();

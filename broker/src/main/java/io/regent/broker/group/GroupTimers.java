@@ -22,12 +22,17 @@ import org.slf4j.event.Level;
  */
 final class GroupTimers implements CoordinatorTimer<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTimers.class);
-    private static final long RETRY_BACKOFF_MS = 500;
+    static final long RETRY_BACKOFF_MS = 500;
 
     private final Timer timer;
     private final Consumer<Runnable> events;
     private final Consumer<Supplier<CoordinatorResult<Void, CoordinatorRecord>>> outcomes;
     private final Map<String, TimerTask> tasks = new HashMap<>();
+
+    /** The timeouts that the running operation has cancelled. They keep running until it has succeeded. */
+    private final Map<String, TimerTask> withdrawn = new HashMap<>();
+
+    private boolean inOperation;
 
     /**
      * @param events submits an event of the partition; called by the timer's thread
@@ -98,8 +103,26 @@ final class GroupTimers implements CoordinatorTimer<CoordinatorRecord> {
     @Override
     public void cancel(String key) {
         TimerTask task = tasks.remove(key);
-        if (task != null) {
+        if (task != null && (!inOperation || withdrawn.putIfAbsent(key, task) != null)) {
             task.cancel();
+        }
+    }
+
+    /**
+     * Runs an operation, and restores the timeouts that it has cancelled if it fails. A member whose leave the log refuses would otherwise keep its
+     * partitions forever. Timeouts that it has renewed stay so, since a refused heartbeat still shows that its member is alive.
+     */
+    <T> T restoringOnFailure(Supplier<T> operation) {
+        inOperation = true;
+        try {
+            return operation.get();
+        } catch (RuntimeException refused) {
+            withdrawn.entrySet().removeIf(each -> tasks.putIfAbsent(each.getKey(), each.getValue()) == null);
+            throw refused;
+        } finally {
+            inOperation = false;
+            withdrawn.values().forEach(TimerTask::cancel);
+            withdrawn.clear();
         }
     }
 

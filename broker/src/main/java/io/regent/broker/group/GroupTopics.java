@@ -1,7 +1,6 @@
 package io.regent.broker.group;
 
 import io.regent.broker.metadata.MetadataSnapshot;
-import io.regent.kafka4.common.Uuid;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorMetadataDelta;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorMetadataImage;
 import java.util.HashMap;
@@ -50,10 +49,10 @@ final class GroupTopics {
     /**
      * Whether the controller has announced all that existed at this broker's start. Until then, members would lose what is missing.
      *
-     * @param assigned the highest partition of each topic that a member is known to have
+     * @param assigned what members are known to have
      */
-    boolean isComplete(Map<Uuid, Integer> assigned) {
-        if (!context.unannounced().isExpected()) {
+    boolean isComplete(AssignedPartitions assigned) {
+        if (!context.unannounced().isArriving()) {
             return true;
         }
         if (!context.unannounced().isEmpty()) {
@@ -61,9 +60,6 @@ final class GroupTopics {
         }
         // The listeners of one update run one after the other, so the image may lack the last topics.
         update();
-        return assigned.entrySet().stream()
-                .allMatch(each -> current.topicMetadata(each.getKey())
-                        .filter(topic -> topic.partitionCount() <= each.getValue())
-                        .isEmpty());
+        return assigned.areIn(current);
     }
 }

@@ -56,8 +56,13 @@ final class GroupWriter {
     private final GroupLog log;
     private final GroupCoordinatorShard groups;
     private final SnapshotRegistry snapshots;
+    private final GroupTimers timers;
     private final BooleanSupplier hasResigned;
     private final UnreplicatedWrites unreplicated = new UnreplicatedWrites();
+
+    /** The records of modern groups wait for the ISR whatever offsets.commit.required.acks says, so they have a queue of their own. */
+    private final UnreplicatedWrites modern = new UnreplicatedWrites();
+
     private final OpenTransactions openTransactions = new OpenTransactions();
     private final GroupMemory memory;
     private final GroupDeletions deletions;
@@ -75,6 +80,7 @@ final class GroupWriter {
             GroupPartition.Environment environment,
             GroupCoordinatorShard groups,
             SnapshotRegistry snapshots,
+            GroupTimers timers,
             BooleanSupplier hasResigned) {
         this.id = events.partition();
         this.environment = environment;
@@ -87,6 +93,7 @@ final class GroupWriter {
                         .build());
         this.groups = groups;
         this.snapshots = snapshots;
+        this.timers = timers;
         this.hasResigned = hasResigned;
         this.memory = new GroupMemory(environment.budget());
         this.deletions = new GroupDeletions(groups, unreplicated.commits(), openTransactions, memory);
@@ -113,7 +120,7 @@ final class GroupWriter {
         });
         environment.partitions().addListener(id, highWatermarkListener);
         if (!stored.unreplicated().isEmpty()) {
-            unreplicated.addOfGroups(stored.nextOffset(), stored.unreplicated());
+            modern.addOfGroups(stored.nextOffset(), stored.unreplicated());
             watchReplication();
         }
     }
@@ -128,6 +135,7 @@ final class GroupWriter {
     void close() {
         environment.partitions().removeListener(id, highWatermarkListener);
         unreplicated.failAll(Errors.NOT_COORDINATOR.exception());
+        modern.failAll(Errors.NOT_COORDINATOR.exception());
         memory.release();
     }
 
@@ -183,18 +191,18 @@ final class GroupWriter {
         CoordinatorResult<T, CoordinatorRecord> result = run(request);
         if (!isOfClassicGroup(result) && result.appendFuture() != null) {
             // This starts the session of a classic member, so it must also happen if the request has timed out.
-            var unused = unreplicated
-                    .replicationOf(group)
+            var unused = modern.replicationOf(group)
                     .thenRun(() -> result.appendFuture().complete(null));
         }
-        CompletableFuture<Void> replicated = unreplicated.replicationOf(group);
+        CompletableFuture<Void> replicated = modern.replicationOf(group);
         limitWait(replicated);
         return replicated.thenApply(done -> result.response());
     }
 
     /** Runs an operation of the state machine, and writes its records. */
     <T> CoordinatorResult<T, CoordinatorRecord> run(Supplier<CoordinatorResult<T, CoordinatorRecord>> operation) {
-        CoordinatorResult<T, CoordinatorRecord> result = withSnapshot(before -> runAndAppendModern(operation, before));
+        CoordinatorResult<T, CoordinatorRecord> result =
+                timers.restoringOnFailure(() -> withSnapshot(before -> runAndAppendModern(operation, before)));
         if (!result.isAtomic()) {
             delete(deletions.ofExpiry(result.records()));
         } else if (isOfClassicGroup(result)) {
@@ -215,11 +223,11 @@ final class GroupWriter {
             CoordinatorResult<T, CoordinatorRecord> result = operation.get();
             List<CoordinatorRecord> changes = result.records();
             if (result.isAtomic() && !changes.isEmpty() && !isOfClassicGroup(result)) {
-                unreplicated.requireRoom();
+                modern.requireRoom();
                 memory.requireRoom(changes);
-                long firstOffset = log.append(changes, environment.requiredAcks());
+                long firstOffset = log.append(changes, ACKS_ALL);
                 changes.forEach(memory::add);
-                unreplicated.addOfGroups(
+                modern.addOfGroups(
                         firstOffset + changes.size(),
                         changes.stream()
                                 .flatMap(change -> GroupRecords.modernGroupOf(change).stream())
@@ -335,21 +343,24 @@ final class GroupWriter {
     }
 
     private void completeCommitted() {
-        committedOffset().ifPresent(offset -> unreplicated.completeUpTo(offset, this::replay));
-        waitsForReplication = !unreplicated.isEmpty();
+        committedOffset(environment.requiredAcks())
+                .ifPresent(offset -> unreplicated.completeUpTo(offset, this::replay));
+        if (!modern.isEmpty()) {
+            committedOffset(ACKS_ALL).ifPresent(offset -> modern.completeUpTo(offset, this::replay));
+        }
+        waitsForReplication = !unreplicated.isEmpty() || !modern.isEmpty();
         updateMetrics();
     }
 
     /**
      * The offset up to which the log is replicated; empty if this broker may have followed another leader meanwhile.
      */
-    private OptionalLong committedOffset() {
+    private OptionalLong committedOffset(short acks) {
         Optional<PartitionLog> led = environment.partitions().leaderLog(id);
         if (led.isEmpty()) {
             return OptionalLong.empty();
         }
-        boolean ofAll = environment.requiredAcks() == ACKS_ALL;
-        long offset = ofAll ? led.get().highWatermark() : led.get().logEndOffset();
+        long offset = acks == ACKS_ALL ? led.get().highWatermark() : led.get().logEndOffset();
         // Checked after reading the offset: a broker that followed another leader gets its resignation before it leads
         // again.
         boolean ledMeanwhile = environment.partitions().leaderLog(id).isPresent() && !hasResigned.getAsBoolean();

@@ -1,11 +1,8 @@
 package io.regent.broker.group;
 
-import io.regent.kafka4.common.Uuid;
 import io.regent.kafka4.common.protocol.ApiMessage;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.group.generated.ConsumerGroupRegularExpressionValue;
-import io.regent.kafka4.coordinator.group.generated.ConsumerGroupTargetAssignmentMemberValue;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -71,18 +68,5 @@ final class StoredModernGroups {
 
     long nextOffset() {
         return nextOffset;
-    }
-
-    /** The highest partition of each topic in the target assignments of consumer groups. */
-    Map<Uuid, Integer> highestAssigned() {
-        Map<Uuid, Integer> highest = new HashMap<>();
-        records().forEach(change -> {
-            if (change.value().message() instanceof ConsumerGroupTargetAssignmentMemberValue target) {
-                target.topicPartitions()
-                        .forEach(topic -> topic.partitions()
-                                .forEach(number -> highest.merge(topic.topicId(), number, Math::max)));
-            }
-        });
-        return highest;
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.broker.metadata;
 
 import java.util.Collection;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,7 @@ public final class UnannouncedTopics {
     private final long patienceMs;
     private final long endNanos;
     private final Set<String> unannounced = ConcurrentHashMap.newKeySet();
+    private volatile OptionalLong firstUpdateNanos = OptionalLong.empty();
 
     /** @param topics the names of all topics at the start */
     public UnannouncedTopics(MetadataCache metadata, Collection<String> topics) {
@@ -42,6 +44,9 @@ public final class UnannouncedTopics {
     }
 
     private void onUpdate(MetadataSnapshot now, Set<TopicPartition> deleted) {
+        if (firstUpdateNanos.isEmpty()) {
+            firstUpdateNanos = OptionalLong.of(nowNanos.getAsLong());
+        }
         if (unannounced.isEmpty()) {
             return;
         }
@@ -60,11 +65,16 @@ public final class UnannouncedTopics {
 
     /** Whether no topic is expected any more. */
     public boolean isEmpty() {
-        return unannounced.isEmpty() || !isExpected();
+        return unannounced.isEmpty() || !isArriving();
     }
 
-    /** Whether the broker has started so recently that announcements may be outstanding. */
-    public boolean isExpected() {
+    /** Whether announcements may be outstanding. The time counts from the first one, since a cluster may be without a controller for any time. */
+    public boolean isArriving() {
+        return firstUpdateNanos.stream()
+                .allMatch(first -> nowNanos.getAsLong() - first < TimeUnit.MILLISECONDS.toNanos(EXPECTED_MS));
+    }
+
+    private boolean isExpected() {
         return endNanos - nowNanos.getAsLong() > 0;
     }
 

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ModernGroupsTest {
     private static final String GROUP = "g";
     private static final Uuid TOPIC_ID = new Uuid(7, 7);
+    private static final int SESSION_TIMEOUT_MS = 45_000;
     private static final int LEAVE_EPOCH = -1;
 
     @TempDir
@@ -244,6 +245,75 @@ class ModernGroupsTest {
         assertThat(errorOf(heartbeat(of(GROUP, "a", LEAVE_EPOCH)))).isEqualTo(Errors.NOT_COORDINATOR);
 
         assertThat(describe().members()).hasSize(2);
+    }
+
+    @Test
+    void aMemberWhoseLeaveTheLogRefusesStillTimesOut() {
+        join(GROUP, "a");
+        groups.partitions.tooFewInSync = true;
+        assertThat(errorOf(heartbeat(of(GROUP, "a", LEAVE_EPOCH)))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        groups.partitions.tooFewInSync = false;
+        groups.expire(SESSION_TIMEOUT_MS);
+        assertThat(describe().members()).isEmpty();
+    }
+
+    @Test
+    void anAssignmentWaitsForFollowersEvenIfCommitsDoNot() throws Exception {
+        restartWith(Map.of("offsets.commit.required.acks", "1"));
+        var joined = heartbeat(joining(GROUP, "a"));
+        assertThat(now(groups.commit("simple", 0, 1))).isEqualTo(Errors.NONE);
+        assertThat(joined).isNotDone();
+        assertThat(partitionsOf(replicated(joined))).containsExactly(0, 1);
+    }
+
+    @Test
+    void aFullBudgetLetsAStaticMemberReturnWithOtherSettings() {
+        replicated(heartbeat(joining(GROUP, "a").setInstanceId("static")));
+        replicated(heartbeat(of(GROUP, "a", -2).setInstanceId("static")));
+        groups.budget.usedBytes().addAndGet(groups.budget.maxBytes());
+        var returned = heartbeat(joining(GROUP, "b").setInstanceId("static").setRebalanceTimeoutMs(1_234));
+        assertThat(partitionsOf(replicated(returned))).containsExactly(0, 1);
+    }
+
+    @Test
+    void aStartingBrokerLoadsUntilThePartitionsOfAllTasksAreAnnounced() throws Exception {
+        var topology = new StreamsGroupHeartbeatRequestData.Topology()
+                .setSubtopologies(List.of(new StreamsGroupHeartbeatRequestData.Subtopology()
+                        .setSubtopologyId("0")
+                        .setSourceTopics(List.of(TOPIC))));
+        var joining = new StreamsGroupHeartbeatRequestData()
+                .setGroupId(GROUP)
+                .setMemberId("a")
+                .setProcessId("p")
+                .setRebalanceTimeoutMs(60_000)
+                .setTopology(topology)
+                .setActiveTasks(List.of())
+                .setStandbyTasks(List.of())
+                .setWarmupTasks(List.of());
+        restartWith(Map.of("group.streams.initial.rebalance.delay.ms", "0"));
+        replicated(groups.partition()
+                .change(
+                        GROUP,
+                        shard -> shard.streamsGroupHeartbeat(
+                                Relocated.context(context(ApiKeys.CONSUMER_GROUP_HEARTBEAT)), joining)));
+        startAnotherBrokerWith(log());
+        announce(1, 1, 2);
+        assertThat(groups.partition().read(shard -> true)).isCompletedExceptionally();
+        announce(2, 1, 2);
+        assertThat(groups.states()).containsEntry(GROUP, "Stable");
+        assertThat(metricsThatAreOne()).contains("streams-group-count{state=Stable}");
+    }
+
+    @Test
+    void aTimeoutAfterARefusedDowngradeCompletesIt() {
+        upgradeClassicGroup();
+        groups.partitions.tooFewInSync = true;
+        groups.expire(SESSION_TIMEOUT_MS);
+        assertThat(describe().members()).hasSize(2);
+        groups.partitions.tooFewInSync = false;
+        groups.expire(GroupTimers.RETRY_BACKOFF_MS);
+        assertThat(groups.states()).containsEntry(GROUP, "PreparingRebalance");
+        assertThat(groups.budget.usedBytes()).hasValue(0);
     }
 
     /** The loader has read the log up to some point when the cleaner compacts the rest. */

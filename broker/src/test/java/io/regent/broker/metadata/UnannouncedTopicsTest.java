@@ -56,6 +56,18 @@ class UnannouncedTopicsTest {
     }
 
     @Test
+    void theTopicsAreStillArrivingAfterALongTimeWithoutAController() {
+        nowNanos.addAndGet(TimeUnit.HOURS.toNanos(1));
+        assertThat(first.isArriving()).isTrue();
+        announce(List.of(leads("orders", 1)));
+        assertThat(first.isArriving()).isTrue();
+        assertThat(first.isEmpty()).isFalse();
+        nowNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(UnannouncedTopics.EXPECTED_MS));
+        announce(List.of());
+        assertThat(first.isArriving()).isFalse();
+    }
+
+    @Test
     void aTopicThatWasNotThereAtTheStartIsNotWaitedFor() {
         announce(List.of());
 

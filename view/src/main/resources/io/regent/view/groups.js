@@ -7,7 +7,8 @@ import { count, number } from './units.js';
 /** More would make the row too high. The open row has them all. */
 const NAMED_TOPICS = 3;
 
-const STATES = { Stable: 'stable', Empty: 'no members', PreparingRebalance: 'rebalancing', CompletingRebalance: 'rebalancing', Dead: 'deleted' };
+const STATES = { Stable: 'stable', Empty: 'no members', PreparingRebalance: 'rebalancing', CompletingRebalance: 'rebalancing', Dead: 'deleted',
+  Assigning: 'assigning', Reconciling: 'reconciling', NotReady: 'not ready' };
 
 const lag = value => known(value, () => value === 0 ? 0 : make('strong', {}, number(value)));
 
@@ -20,11 +21,26 @@ function topics(all) {
   return all.length === 0 ? soft('none') : [named, all.length > NAMED_TOPICS && ` and ${count(all.length - NAMED_TOPICS, 'other')}`];
 }
 
+/** Sorted numbers, as in "0–3, 7". */
+const ranges = all => all.map((each, index) =>
+  all[index - 1] !== each - 1 ? `${index > 0 ? ', ' : ''}${each}` : all[index + 1] === each + 1 ? '' : `–${each}`).join('');
+
+/** The tasks of a member of a streams group, or else its partitions. */
+function assignment(assigned) {
+  const tasks = Object.entries(assigned.tasks).filter(([, ids]) => ids.length > 0).map(([role, ids]) => [`${role}: `, name(ids.join(', '))]);
+  const lines = tasks.length > 0 ? tasks : assigned.topics.map(each => [name(each.topic), `: ${ranges(each.partitions)}`]);
+  return lines.length === 0 ? soft('nothing') : lines.map(line => make('div', {}, line));
+}
+
+const target = member => JSON.stringify(member.targetAssignment) === JSON.stringify(member.assignment)
+  ? soft('reached') : known(member.targetAssignment, assignment);
+
 export const startGroups = () => startListing({
   noun: 'group',
   keyField: 'id',
   columns: [
     ['state', group => known(group.state, state => STATES[state] ?? state), 'bare'],
+    ['type', group => known(group.type, type => type)],
     ['topics', group => known(group.topics, topics), 'text'],
     ['members', group => known(group.members, number), 'n'],
     ['lag in records', totalLag, 'n']],
@@ -34,7 +50,9 @@ export const startGroups = () => startListing({
       ['member', member => name(member.id), 'named'],
       ['client', member => name(member.clientId), 'text'],
       ['host', member => name(member.host)],
-      ['partitions', member => known(member.partitions, number), 'n']], { key: member => member.id })),
+      ['partitions', member => known(member.partitions, number), 'n'],
+      ['assigned', member => known(member.assignment, assignment), 'text'],
+      ...group.type === 'classic' ? [] : [['target', target, 'text']]], { key: member => member.id })),
     group.rows === null ? note('Its members and partitions are not known.') : table(group.rows, [
       ['partition', each => historyLink(each.topic, each.partition)],
       ['read by', each => each.member === null ? soft('no member') : name(group.memberRows?.find(member => member.id === each.member)?.clientId || each.member), 'text'],

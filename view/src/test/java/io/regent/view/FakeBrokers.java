@@ -1,10 +1,14 @@
 package io.regent.view;
 
+import io.regent.broker.client.RawRequest;
 import io.regent.broker.cluster.BrokerAccess;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.kafka4.common.message.StreamsGroupDescribeResponseData;
+import io.regent.kafka4.common.protocol.MessageUtil;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -22,6 +26,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
@@ -48,6 +53,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
+import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
@@ -78,6 +85,17 @@ public final class FakeBrokers implements BrokerAccess {
     public final Map<TopicPartition, Log> logs = new ConcurrentHashMap<>();
     public final Map<String, StoredGroup> groups = new ConcurrentHashMap<>();
     public final Map<String, Map<String, String>> settingsInZooKeeper = new ConcurrentHashMap<>();
+
+    /** The descriptions of those {@link #groups} that are not classic ones. */
+    private final Map<String, ConsumerGroupDescribeResponseData.DescribedGroup> consumerGroups =
+            new ConcurrentHashMap<>();
+
+    private final Map<String, StreamsGroupDescribeResponseData.DescribedGroup> streamsGroups =
+            new ConcurrentHashMap<>();
+
+    /** Groups that are listed as classic ones once more. */
+    public final Set<String> justUpgraded = ConcurrentHashMap.newKeySet();
+
     public final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
     public final AtomicInteger openClients = new AtomicInteger();
 
@@ -107,6 +125,44 @@ public final class FakeBrokers implements BrokerAccess {
 
     public void commit(String group, Map<TopicPartition, Long> offsets) {
         groups.put(group, new StoredGroup(offsets, Map.of()));
+    }
+
+    /** Makes a group a consumer group with the member "one", which has these partitions of "orders". */
+    public void upgrade(String group, List<Integer> current, List<Integer> target) {
+        var member = new ConsumerGroupDescribeResponseData.Member().setMemberId("one");
+        var orders = new ConsumerGroupDescribeResponseData.TopicPartitions().setTopicName("orders");
+        member.assignment().topicPartitions().add(orders.duplicate().setPartitions(current));
+        member.targetAssignment().topicPartitions().add(orders.setPartitions(target));
+        consumerGroups.put(
+                group,
+                new ConsumerGroupDescribeResponseData.DescribedGroup()
+                        .setGroupId(group)
+                        .setGroupState("Reconciling")
+                        .setMembers(List.of(member)));
+    }
+
+    /** Makes a group a streams group that reads "orders". Its member "one" has these active tasks, which are to become standby tasks. */
+    public void upgradeToStreams(String group, List<Integer> active) {
+        var member = new StreamsGroupDescribeResponseData.Member().setMemberId("one");
+        var tasks = new StreamsGroupDescribeResponseData.TaskIds()
+                .setSubtopologyId("0")
+                .setPartitions(active);
+        member.assignment().activeTasks().add(tasks);
+        member.targetAssignment().standbyTasks().add(tasks);
+        var part = new StreamsGroupDescribeResponseData.Subtopology()
+                .setSubtopologyId("0")
+                .setSourceTopics(List.of("orders"));
+        streamsGroups.put(
+                group,
+                new StreamsGroupDescribeResponseData.DescribedGroup()
+                        .setGroupId(group)
+                        .setGroupState("Reconciling")
+                        .setTopology(new StreamsGroupDescribeResponseData.Topology().setSubtopologies(List.of(part)))
+                        .setMembers(List.of(member)));
+    }
+
+    private String typeOf(String group) {
+        return consumerGroups.containsKey(group) ? "consumer" : streamsGroups.containsKey(group) ? "streams" : "";
     }
 
     public List<Sent> sent(ApiKeys key) {
@@ -140,6 +196,13 @@ public final class FakeBrokers implements BrokerAccess {
             }
 
             @Override
+            public ByteBuffer send(Node broker, RawRequest request) {
+                var response = new StreamsGroupDescribeResponseData().setGroups(List.copyOf(streamsGroups.values()));
+                return MessageUtil.toByteBufferAccessor(response, request.version())
+                        .buffer();
+            }
+
+            @Override
             public void close() {
                 openClients.decrementAndGet();
             }
@@ -153,6 +216,11 @@ public final class FakeBrokers implements BrokerAccess {
                 new DescribeGroupsResponse(new DescribeGroupsResponseData()
                         .setGroups(describe.data().groups().stream()
                                 .map(this::describe)
+                                .toList()));
+            case ConsumerGroupDescribeRequest describe ->
+                new ConsumerGroupDescribeResponse(new ConsumerGroupDescribeResponseData()
+                        .setGroups(describe.data().groupIds().stream()
+                                .map(consumerGroups::get)
                                 .toList()));
             case OffsetFetchRequest fetch ->
                 new OffsetFetchResponse(
@@ -172,13 +240,18 @@ public final class FakeBrokers implements BrokerAccess {
         return new ListGroupsResponse(new ListGroupsResponseData()
                 .setGroups(groups.keySet().stream()
                         .filter(id -> coordinator(id) == broker && (mayDescribeCluster || mayDescribeGroup.test(id)))
-                        .map(id -> new ListedGroup().setGroupId(id))
+                        .map(id -> new ListedGroup()
+                                .setGroupId(id)
+                                .setGroupType(justUpgraded.remove(id) ? "classic" : typeOf(id)))
                         .toList()));
     }
 
     private DescribedGroup describe(String id) {
         if (!mayDescribeGroup.test(id)) {
             return DescribeGroupsResponse.groupError(id, Errors.GROUP_AUTHORIZATION_FAILED);
+        }
+        if (!typeOf(id).isEmpty()) {
+            return new DescribedGroup().setGroupId(id).setGroupState("Dead");
         }
         DescribedGroup group = new DescribedGroup().setGroupId(id).setProtocolType(ConsumerProtocol.PROTOCOL_TYPE);
         groups.get(id)

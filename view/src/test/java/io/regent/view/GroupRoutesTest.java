@@ -291,6 +291,7 @@ class GroupRoutesTest {
                         "kafka_consumergroup_lag_sum{consumergroup=\"c\",topic=\"orders\"} 10",
                         "kafka_consumergroup_members{consumergroup=\"c\"} 1",
                         "regent_consumergroup_complete 1",
+                        "regent_consumergroup_info{consumergroup=\"c\",type=\"classic\"} 1",
                         "regent_consumergroup_omitted_series 0");
         assertThat(brokers.sent(ApiKeys.LIST_GROUPS))
                 .extracting(FakeBrokers.Sent::broker)
@@ -335,5 +336,38 @@ class GroupRoutesTest {
                 .isEqualTo(id);
         assertThat(metrics())
                 .contains("kafka_consumergroup_members{consumergroup=\"<b>\\\"a\\\\b\\\"\\n\u001b[31m&=\"} 0");
+    }
+
+    @Test
+    void aConsumerGroupHasItsTypeLagAndBothAssignmentsEvenIfItWasListedAsAClassicOne() throws Exception {
+        brokers.upgrade("c", List.of(1, 0), List.of(0));
+        brokers.justUpgraded.add("c");
+
+        JsonNode group = served.json("/cluster/group?id=c");
+
+        assertThat(fields(group, "type", "state", "lag")).isEqualTo("consumer Reconciling 10");
+        assertThat(columns(group.at("/memberRows/0/assignment/topics"), "topic", "partitions"))
+                .containsExactly("orders [0,1]");
+        assertThat(group.at("/memberRows/0/targetAssignment/topics/0/partitions"))
+                .hasToString("[0]");
+        assertThat(metrics())
+                .contains(
+                        "kafka_consumergroup_lag_sum{consumergroup=\"c\",topic=\"orders\"} 10",
+                        "regent_consumergroup_info{consumergroup=\"c\",type=\"consumer\"} 1",
+                        "regent_consumergroup_reconciling_members{consumergroup=\"c\"} 1");
+    }
+
+    @Test
+    void aStreamsGroupShowsItsTasksAndTheExistingPartitionsThatTheyRead() throws Exception {
+        brokers.upgradeToStreams("c", List.of(7, 0));
+
+        JsonNode group = served.json("/cluster/group?id=c");
+
+        assertThat(fields(group, "type", "lag")).isEqualTo("streams 10");
+        assertThat(columns(group.get("rows"), "partition", "member")).containsExactly("0 one");
+        assertThat(columns(group.get("memberRows"), "partitions")).containsExactly("1");
+        assertThat(group.at("/memberRows/0/assignment/tasks/active")).hasToString("[\"0_0\",\"0_7\"]");
+        assertThat(fields(group.at("/memberRows/0/targetAssignment/tasks"), "active", "standby"))
+                .isEqualTo("[] [\"0_0\",\"0_7\"]");
     }
 }

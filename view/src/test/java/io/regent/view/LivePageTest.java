@@ -247,6 +247,26 @@ class LivePageTest {
     }
 
     @Test
+    void consumerAndStreamsGroupsShowTheirTypeAndEachMembersCurrentAndTargetAssignment() {
+        openShop();
+        addGroup("billing", 250_000);
+        addGroup("totals", 100_000);
+        cluster.brokers.upgrade("billing", List.of(0, 1, 2, 5), List.of(0, 1));
+        cluster.brokers.upgradeToStreams("totals", List.of(2, 3));
+        browser.open(endpoint.url() + "#/groups", 1400, 900);
+
+        await("#groups [data-key=totals]", "streams");
+        click("#groups [data-key=totals] .opener");
+        await("#groups", "active: 0_2, 0_3");
+        await("#groups", "standby: 0_2, 0_3");
+        await("#groups [data-key=billing]", "consumer");
+        click("#groups [data-key=billing] .opener");
+        await("#groups", "orders: 0–2, 5");
+        await("#groups", "orders: 0–1");
+        assertReadable("reconciling-groups");
+    }
+
+    @Test
     void aDrainAndLongNamesFitIntoTheWindow() {
         openShop();
         cluster.announce(

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.regent.broker.time.MonotonicTime;
 import io.regent.controller.transport.Handshake;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.SSLException;
@@ -142,6 +143,19 @@ public final class BlockingSender implements AutoCloseable {
             // The response may still come, and would be taken for that of the next request.
             peer.disconnect();
             throw e;
+        }
+    }
+
+    /** Sends a request that the broker is known to support, and returns the body of its response. */
+    public ByteBuffer send(Node node, RawRequest request) throws IOException {
+        long startMs = time.milliseconds();
+        waiter.begin(node, Interruption.NONE, startMs);
+        Peer peer = peer(node);
+        BrokerConnection connection = connect(peer, startMs);
+        try {
+            return connection.exchange(request);
+        } catch (IOException | RuntimeException e) {
+            throw failed(peer, e, "ended before the response arrived");
         }
     }
 

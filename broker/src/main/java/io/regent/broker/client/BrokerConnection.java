@@ -105,18 +105,7 @@ final class BrokerConnection implements AutoCloseable {
      * @throws UnsupportedVersionException if there is none
      */
     AbstractRequest build(AbstractRequest.Builder<?> request) {
-        ApiVersion offered = versions.apiVersion(request.apiKey().id);
-        if (offered == null) {
-            throw new UnsupportedVersionException("The broker does not support " + request.apiKey());
-        }
-        short version = (short) Math.min(offered.maxVersion(), request.latestAllowedVersion());
-        if (version < Math.max(offered.minVersion(), request.oldestAllowedVersion())) {
-            throw new UnsupportedVersionException(
-                    "The broker supports " + request.apiKey() + " in versions " + offered.minVersion()
-                            + " to " + offered.maxVersion() + ", but one of " + request.oldestAllowedVersion() + " to "
-                            + request.latestAllowedVersion() + " is needed");
-        }
-        return request.build(version);
+        return NewestVersion.of(request, versions);
     }
 
     RequestHeader nextHeader(AbstractRequest request) {
@@ -137,6 +126,18 @@ final class BrokerConnection implements AutoCloseable {
         } catch (RuntimeException e) {
             throw new IOException("the response to " + header.apiKey() + " cannot be parsed: " + e, e);
         }
+    }
+
+    /** Returns the body of the response. */
+    ByteBuffer exchange(RawRequest request) throws IOException {
+        correlationId = (correlationId + 1) % CORRELATION_IDS;
+        ByteBuffer bytes = request.withHeader(clientId, correlationId);
+        link.write(ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
+                .putInt(bytes.remaining())
+                .put(bytes)
+                .flip());
+        return RawRequest.bodyOf(
+                ResponseBuffer.onHeap().readFrom(link, MAX_RESPONSE_BYTES).position(Integer.BYTES), correlationId);
     }
 
     private static ByteBuffer encode(RequestHeader header, AbstractRequest request) {

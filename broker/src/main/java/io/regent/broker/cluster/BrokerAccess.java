@@ -1,6 +1,8 @@
 package io.regent.broker.cluster;
 
+import io.regent.broker.client.RawRequest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,9 @@ public interface BrokerAccess {
          * @throws org.apache.kafka.common.errors.UnsupportedVersionException when it does not support the request
          */
         AbstractResponse send(Node broker, AbstractRequest.Builder<?> request) throws IOException;
+
+        /** Likewise; returns the body of the response. */
+        ByteBuffer send(Node broker, RawRequest request) throws IOException;
 
         @Override
         void close();

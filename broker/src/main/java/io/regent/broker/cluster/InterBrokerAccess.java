@@ -2,10 +2,12 @@ package io.regent.broker.cluster;
 
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
+import io.regent.broker.client.RawRequest;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +33,11 @@ public record InterBrokerAccess(
             public AbstractResponse send(Node broker, AbstractRequest.Builder<?> request) throws IOException {
                 return sender.send(broker, request, BlockingSender.Interruption.NONE)
                         .responseBody();
+            }
+
+            @Override
+            public ByteBuffer send(Node broker, RawRequest request) throws IOException {
+                return sender.send(broker, request);
             }
 
             @Override

@@ -2,9 +2,13 @@ package io.regent.cli.client;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Nearest;
 import io.regent.cli.common.Units;
+import io.regent.cli.node.BrokerProbe;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,8 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -24,7 +30,10 @@ import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
@@ -36,6 +45,9 @@ final class ClusterClient implements AutoCloseable {
 
     /** Metadata reaches all brokers within milliseconds. */
     private static final Duration PAUSE = Duration.ofMillis(50);
+
+    /** Each attempt connects and logs in to all brokers. */
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     private final Destination destination;
     private final Contact contact;
@@ -217,6 +229,51 @@ final class ClusterClient implements AutoCloseable {
                         .exceptionally(unreachable -> true))
                 .toList();
         return brokers.stream().allMatch(CompletableFuture::join);
+    }
+
+    /** Requests to one broker. */
+    interface BrokerCall<T> {
+        T on(BrokerProbe broker) throws IOException;
+    }
+
+    /**
+     * Makes a call to all live brokers at once. After a failure that may pass, it repeats all calls until the timeout, since another
+     * broker may have taken over.
+     *
+     * @param action completes "cannot ..."
+     * @return the results by broker id
+     */
+    <T> Map<Integer, T> askAll(BrokerCall<T> call, String action) {
+        Stopwatch waited = Stopwatch.createStarted();
+        while (true) {
+            long leftMs = timeout.minus(waited.elapsed()).toMillis();
+            Map<Integer, CompletableFuture<T>> calls = new TreeMap<>();
+            for (Node broker : contact.metadata(List.of()).brokers()) {
+                calls.put(
+                        broker.id(),
+                        Background.start(() -> ask(broker, call)).orTimeout(leftMs, TimeUnit.MILLISECONDS));
+            }
+            try {
+                return Maps.toMap(calls.keySet(), id -> calls.get(id).join());
+            } catch (CompletionException e) {
+                Throwable cause = e.getCause();
+                boolean isUnreachable =
+                        (cause instanceof IOException && !(cause.getCause() instanceof AuthenticationException))
+                                || cause instanceof java.util.concurrent.TimeoutException;
+                if (!(isUnreachable || cause instanceof RetriableException)
+                        || waited.elapsed().plus(RETRY_PAUSE).compareTo(timeout) > 0) {
+                    throw failure(action, isUnreachable ? new TimeoutException(cause) : cause);
+                }
+                Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE);
+            }
+        }
+    }
+
+    private <T> T ask(Node broker, BrokerCall<T> call) throws IOException {
+        try (BrokerProbe probe =
+                BrokerProbe.connect(broker.host(), broker.port(), destination.settings(), (int) timeout.toMillis())) {
+            return call.on(probe);
+        }
     }
 
     private Duration optionalWait() {

@@ -62,7 +62,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
                 try {
                     delete(cluster, group, outcomes);
                 } catch (CommandFailure e) {
-                    outcomes.fail(group.group().groupId(), e.getMessage());
+                    outcomes.fail(group.group().id(), e.getMessage());
                 }
             }
             names.stream()
@@ -76,7 +76,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
     private void requireOffsets(GroupReport group) {
         for (Selection selection : topics) {
             if (group.commits().keySet().stream().noneMatch(selection::contains)) {
-                throw new CommandFailure("group " + group.group().groupId() + " has no offsets of "
+                throw new CommandFailure("group " + group.group().id() + " has no offsets of "
                         + (selection.numbers().isEmpty() ? "" : "these partitions of ") + "topic " + selection.topic()
                         + "; its topics are: " + Cells.list(group.topics()));
             }
@@ -84,7 +84,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
     }
 
     private void delete(ClusterClient cluster, GroupReport group, Outcomes outcomes) {
-        String name = group.group().groupId();
+        String name = group.group().id();
         Map<TopicPartition, Long> offsets = Maps.filterKeys(
                 group.commits(),
                 partition -> topics.isEmpty() || topics.stream().anyMatch(topic -> topic.contains(partition)));

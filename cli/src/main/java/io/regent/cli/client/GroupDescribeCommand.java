@@ -9,7 +9,8 @@ import picocli.CommandLine.Parameters;
 /** {@code regent group describe}. */
 @Command(
         name = "describe",
-        description = "Show the members of groups, and the committed offset, end and lag of each partition.")
+        description =
+                "Show the members of groups with their current and target assignments, and the committed offset, end and lag of each partition.")
 final class GroupDescribeCommand implements Runnable {
     @Parameters(arity = "0..*", paramLabel = "NAME", description = "The groups (default: all).")
     private List<String> names = List.of();

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code regent group list}. */
-@Command(name = "list", description = "List the consumer groups, with their total lag.")
+@Command(name = "list", description = "List the classic, consumer and streams groups, with their total lag.")
 final class GroupListCommand implements Runnable {
     @Mixin
     private ClientOptions options;
@@ -19,13 +19,14 @@ final class GroupListCommand implements Runnable {
     public void run() {
         try (ClusterClient cluster = options.connect(timeout.get())) {
             List<GroupReport> groups = Groups.read(cluster, List.of(), options::warn);
-            TextTable table = new TextTable("NAME", "STATE", "MEMBERS", "LAG", "TOPICS");
+            TextTable table = new TextTable("NAME", "STATE", "MEMBERS", "LAG", "TOPICS", "TYPE");
             groups.forEach(each -> table.row(
-                    each.group().groupId(),
-                    each.group().state().toString(),
+                    each.group().id(),
+                    each.group().state(),
                     Integer.toString(each.group().members().size()),
                     each.lagText(),
-                    Cells.list(each.topics())));
+                    Cells.list(each.topics()),
+                    each.group().type().toString()));
             options.output()
                     .result(
                             table.lines(),

@@ -2,10 +2,12 @@ package io.regent.cli.client;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
+import io.regent.broker.group.GroupOutline;
+import io.regent.broker.group.GroupOutline.Assignment;
+import io.regent.broker.group.GroupOutline.Member;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.common.Units;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** One consumer group with its lag, as text and as JSON. Pure. */
-record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
+record GroupReport(GroupOutline group, int coordinator, List<Progress> partitions) {
     private static final String NO_COMMIT = "no commit";
 
     /**
@@ -32,7 +32,7 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
             Optional<Long> committed,
             Optional<Long> start,
             Optional<Long> end,
-            Optional<MemberDescription> member) {
+            Optional<Member> member) {
         Optional<Long> lag() {
             return committed.flatMap(from -> end.map(to -> Math.max(0, to - from)));
         }
@@ -42,7 +42,7 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
         }
     }
 
-    static Set<String> topicsOf(ConsumerGroupDescription group, Map<TopicPartition, OffsetAndMetadata> commits) {
+    static Set<String> topicsOf(GroupOutline group, Map<TopicPartition, OffsetAndMetadata> commits) {
         return Sets.union(commits.keySet(), owners(group).keySet()).stream()
                 .map(TopicPartition::topic)
                 .collect(Collectors.toSet());
@@ -50,14 +50,16 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
 
     /** @param ofItsTopics all partitions of the group's topics, so that those without a commit show too */
     static GroupReport of(
-            ConsumerGroupDescription group,
+            GroupOutline group,
+            int coordinator,
             Map<TopicPartition, OffsetAndMetadata> commits,
             List<TopicPartition> ofItsTopics,
             Map<TopicPartition, Long> starts,
             Map<TopicPartition, Long> ends) {
-        Map<TopicPartition, MemberDescription> owners = owners(group);
+        Map<TopicPartition, Member> owners = owners(group);
         return new GroupReport(
                 group,
+                coordinator,
                 Stream.of(commits.keySet(), owners.keySet(), ofItsTopics)
                         .flatMap(Collection::stream)
                         .distinct()
@@ -71,11 +73,9 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
                         .toList());
     }
 
-    private static Map<TopicPartition, MemberDescription> owners(ConsumerGroupDescription group) {
-        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
-        group.members()
-                .forEach(member ->
-                        member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
+    private static Map<TopicPartition, Member> owners(GroupOutline group) {
+        Map<TopicPartition, Member> owners = new HashMap<>();
+        group.members().forEach(member -> member.partitions().forEach(partition -> owners.put(partition, member)));
         return owners;
     }
 
@@ -115,11 +115,11 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
 
     /** Why the coordinator would refuse to change the group's offsets; empty if the group has no members. */
     Optional<String> whyInUse() {
-        return members()
+        return group.members().stream()
                 .findFirst()
-                .map(first -> "group " + group.groupId() + " has "
+                .map(first -> "group " + group.id() + " has "
                         + Units.count(group.members().size(), "member") + ", such as client " + first.clientId()
-                        + " on " + host(first) + "; stop its consumers first");
+                        + " on " + first.host() + "; stop its consumers first");
     }
 
     private Stream<Progress> committed() {
@@ -134,9 +134,9 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
     }
 
     List<String> lines() {
-        String title = "Group " + group.groupId() + ": " + group.state() + ", "
-                + Units.count(group.members().size(), "member") + ", coordinator "
-                + group.coordinator().id() + ", " + (committed().findAny().isPresent() ? "lag " : "") + lagText();
+        String title = "Group " + group.id() + ": " + group.state() + ", "
+                + Units.count(group.members().size(), "member") + ", type " + group.type() + ", coordinator "
+                + coordinator + ", " + (committed().findAny().isPresent() ? "lag " : "") + lagText();
         TextTable table = new TextTable("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER");
         partitions.forEach(progress -> table.row(
                 progress.partition().topic(),
@@ -144,26 +144,50 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
                 Cells.number(progress.committed(), NO_COMMIT),
                 Cells.number(progress.end(), Cells.UNKNOWN),
                 Cells.number(progress.lag(), progress.committed().isPresent() ? Cells.UNKNOWN : Cells.NONE),
-                progress.member().map(MemberDescription::consumerId).orElse(Cells.NONE)));
-        TextTable members = new TextTable("MEMBER", "CLIENT", "HOST", "PARTITIONS");
-        members()
-                .forEach(member -> members.row(
-                        member.consumerId(),
-                        member.clientId(),
-                        host(member),
-                        Integer.toString(member.assignment().topicPartitions().size())));
+                progress.member().map(Member::id).orElse(Cells.NONE)));
         return Cells.paragraphs(Stream.concat(
                 Stream.of(List.of(title)),
-                Stream.of(table, members).filter(each -> each.rows().size() > 1).map(TextTable::lines)));
+                Stream.of(table, memberTable())
+                        .filter(each -> each.rows().size() > 1)
+                        .map(TextTable::lines)));
+    }
+
+    private TextTable memberTable() {
+        TextTable table = new TextTable("MEMBER", "CLIENT", "HOST", "PARTITIONS", "ASSIGNED", "TARGET");
+        for (Member member : group.members()) {
+            table.row(
+                    member.id(),
+                    member.clientId(),
+                    member.host(),
+                    Cells.number(
+                            member.current().map(known -> known.partitions().size()), Cells.UNKNOWN),
+                    member.current().map(GroupReport::text).orElse(Cells.UNKNOWN),
+                    member.target()
+                            .map(target -> member.isReconciling() ? text(target) : "reached")
+                            .orElse(Cells.NONE));
+        }
+        return table;
+    }
+
+    /** Such as "orders:0,1;returns:2", or "active:0_1;standby:0_0" in a streams group. */
+    private static String text(Assignment assignment) {
+        Map<String, ? extends List<?>> parts = assignment.tasks().isEmpty() ? assignment.byTopic() : assignment.tasks();
+        String text = parts.entrySet().stream()
+                .filter(part -> !part.getValue().isEmpty())
+                .map(part -> part.getKey() + ":" + Cells.list(part.getValue()))
+                .collect(Collectors.joining(";"));
+        return text.isEmpty() ? "nothing" : text;
     }
 
     /** The fields that a list shows. */
     Map<String, Object> summary() {
         return ImmutableMap.of(
                 "name",
-                group.groupId(),
+                group.id(),
+                "type",
+                group.type(),
                 "state",
-                group.state().toString(),
+                group.state(),
                 "members",
                 group.members().size(),
                 "topics",
@@ -177,26 +201,32 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
     Map<String, Object> document() {
         return ImmutableMap.of(
                 "name",
-                group.groupId(),
+                group.id(),
+                "type",
+                group.type(),
                 "state",
-                group.state().toString(),
+                group.state(),
                 "coordinator",
-                group.coordinator().id(),
+                coordinator,
                 "lag",
                 lag(),
                 "uncommitted",
                 uncommitted(),
                 "members",
-                members()
+                group.members().stream()
                         .map(member -> ImmutableMap.of(
                                 "id",
-                                member.consumerId(),
+                                member.id(),
                                 "clientId",
                                 member.clientId(),
                                 "instanceId",
-                                member.groupInstanceId(),
+                                member.instanceId(),
                                 "host",
-                                host(member)))
+                                member.host(),
+                                "assignment",
+                                member.current().map(GroupReport::fields),
+                                "targetAssignment",
+                                member.target().map(GroupReport::fields)))
                         .toList(),
                 "partitions",
                 partitions.stream()
@@ -206,15 +236,17 @@ record GroupReport(ConsumerGroupDescription group, List<Progress> partitions) {
                                 "committedOffset", progress.committed(),
                                 "endOffset", progress.end(),
                                 "lag", progress.lag(),
-                                "member", progress.member().map(MemberDescription::consumerId)))
+                                "member", progress.member().map(Member::id)))
                         .toList());
     }
 
-    private Stream<MemberDescription> members() {
-        return group.members().stream().sorted(Comparator.comparing(MemberDescription::consumerId));
-    }
-
-    private static String host(MemberDescription member) {
-        return member.host().replaceFirst("^/", "");
+    private static Map<String, Object> fields(Assignment assignment) {
+        return ImmutableMap.of(
+                "topics",
+                assignment.byTopic().entrySet().stream()
+                        .map(topic -> ImmutableMap.of("topic", topic.getKey(), "partitions", topic.getValue()))
+                        .toList(),
+                "tasks",
+                assignment.tasks());
     }
 }

@@ -1,24 +1,37 @@
 package io.regent.cli.client;
 
 import com.google.common.collect.Maps;
+import io.regent.broker.group.CoordinatorClient;
+import io.regent.broker.group.GroupOutline;
 import io.regent.cli.common.CommandFailure;
+import io.regent.cli.node.BrokerProbe;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.ConsumerGroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /** Reads consumer groups with their lag. The number of requests depends on the brokers and groups, not on the partitions. Stateless. */
 final class Groups {
+    /** The protocol types of groups that commit offsets. One that never had a member has none. */
+    private static final Set<String> READERS = Set.of("", "consumer", "streams");
+
+    private record Located(GroupOutline group, int coordinator) {}
+
     private Groups() {}
 
     /**
@@ -35,20 +48,19 @@ final class Groups {
             warnings.accept("some groups may be missing, since partitions of " + Topic.GROUP_METADATA_TOPIC_NAME
                     + " have no leader");
         }
-        List<String> ids = select(cluster, names);
+        Map<String, Located> groups = describe(cluster, Set.copyOf(names), topics);
+        List<String> ids = select(cluster, names, groups.keySet());
         if (ids.isEmpty()) {
             return List.of();
         }
-        var pending = cluster.admin().describeConsumerGroups(ids).all();
         Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = cluster.await(
                 cluster.admin()
                         .listConsumerGroupOffsets(Maps.toMap(ids, id -> new ListConsumerGroupOffsetsSpec()))
                         .all(),
                 "read the committed offsets");
-        Map<String, ConsumerGroupDescription> groups = cluster.await(pending, "describe the groups");
 
         Map<String, Set<String>> topicsByGroup =
-                Maps.toMap(ids, id -> GroupReport.topicsOf(groups.get(id), commits.get(id)));
+                Maps.toMap(ids, id -> GroupReport.topicsOf(groups.get(id).group(), commits.get(id)));
         Set<String> consumed =
                 topicsByGroup.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
         Map<String, TopicMetadata> byName = topics.stream()
@@ -61,7 +73,8 @@ final class Groups {
         Map<TopicPartition, Long> starts = pendingStarts.get();
         return ids.stream()
                 .map(id -> GroupReport.of(
-                        groups.get(id),
+                        groups.get(id).group(),
+                        groups.get(id).coordinator(),
                         commits.get(id),
                         topicsByGroup.get(id).stream()
                                 .filter(byName::containsKey)
@@ -74,20 +87,60 @@ final class Groups {
     }
 
     static Set<String> names(ClusterClient cluster) {
-        return cluster.await(cluster.admin().listConsumerGroups().all(), "list the groups").stream()
-                .map(ConsumerGroupListing::groupId)
+        return cluster.askAll(Groups::list, "list the groups").values().stream()
+                .flatMap(List::stream)
+                .map(ListedGroup::groupId)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Lists first, since describing an unknown group makes the brokers create the topic of offsets. */
-    private static List<String> select(ClusterClient cluster, List<String> names) {
-        Set<String> all = names(cluster);
+    private static List<ListedGroup> list(BrokerProbe broker) throws IOException {
+        ListGroupsResponseData listed = CoordinatorClient.list(broker);
+        Errors.forCode(listed.errorCode()).maybeThrow();
+        return listed.groups().stream()
+                .filter(group -> READERS.contains(group.protocolType()))
+                .toList();
+    }
+
+    /** Asks all brokers, since looking up the coordinator of an unknown group makes them create the topic of offsets. */
+    private static Map<String, Located> describe(ClusterClient cluster, Set<String> names, List<TopicMetadata> topics) {
+        Map<String, Integer> sizes = topics.stream()
+                .collect(Collectors.toMap(
+                        TopicMetadata::topic, topic -> topic.partitionMetadata().size()));
+        Predicate<TopicPartition> exists =
+                partition -> partition.partition() < sizes.getOrDefault(partition.topic(), 0);
+        Map<String, Located> groups = new TreeMap<>();
+        cluster.askAll(broker -> describeOn(broker, names, exists), "describe the groups")
+                .forEach((broker, own) -> own.forEach(group -> groups.put(group.id(), new Located(group, broker))));
+        return groups;
+    }
+
+    private static List<GroupOutline> describeOn(
+            BrokerProbe broker, Set<String> names, Predicate<TopicPartition> exists) throws IOException {
+        List<ListedGroup> wanted = list(broker).stream()
+                .filter(group -> names.isEmpty() || names.contains(group.groupId()))
+                .toList();
+        List<GroupOutline> groups = new ArrayList<>();
+        for (CoordinatorClient.Described each : new CoordinatorClient(broker, exists).describe(wanted)) {
+            if (each.error() != Errors.NONE) {
+                throw each.error()
+                        .exception("group " + each.group().id() + ": "
+                                + each.error().message());
+            }
+            groups.add(each.group());
+        }
+        return groups;
+    }
+
+    private static List<String> select(ClusterClient cluster, List<String> names, Set<String> found) {
         for (String name : names) {
-            if (!all.contains(name)) {
+            if (!found.contains(name)) {
                 throw new CommandFailure(ClusterClient.unknown(
-                        "group", name, all, "see: " + cluster.destination().suggest("group list")));
+                        "group",
+                        name,
+                        names(cluster),
+                        "see: " + cluster.destination().suggest("group list")));
             }
         }
-        return names.isEmpty() ? List.copyOf(all) : names.stream().distinct().toList();
+        return names.isEmpty() ? List.copyOf(found) : names.stream().distinct().toList();
     }
 }

@@ -1,5 +1,8 @@
 package io.regent.cli.node;
 
+import io.regent.broker.client.NewestVersion;
+import io.regent.broker.client.RawRequest;
+import io.regent.broker.group.CoordinatorClient;
 import io.regent.cli.common.ClientSettings;
 import io.regent.controller.fitness.BrokerSurvey;
 import java.io.IOException;
@@ -28,7 +31,7 @@ import org.apache.kafka.common.requests.RequestHeader;
  * <p>One thread at a time. Every call is bounded by the timeout given to {@link #connect}. After an error the probe can only be
  * closed.
  */
-public final class BrokerProbe implements AutoCloseable {
+public final class BrokerProbe implements CoordinatorClient.Connection, AutoCloseable {
     /** The highest version that every Kafka since 2.1 supports. */
     private static final short METADATA_VERSION = 7;
 
@@ -40,7 +43,7 @@ public final class BrokerProbe implements AutoCloseable {
 
     private final BrokerConnection connection;
     private int correlationId;
-    private Boolean hasQuorum;
+    private ApiVersionsResponse versions;
 
     private BrokerProbe(BrokerConnection connection) {
         this.connection = connection;
@@ -98,18 +101,17 @@ public final class BrokerProbe implements AutoCloseable {
     }
 
     public boolean isKRaft() throws IOException {
-        if (hasQuorum == null) {
-            hasQuorum = supportsDescribeQuorum();
-        }
-        return hasQuorum;
+        return versions().apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null;
     }
 
-    private boolean supportsDescribeQuorum() throws IOException {
-        ApiVersionsResponse response = (ApiVersionsResponse) send(
-                ApiKeys.API_VERSIONS,
-                API_VERSIONS_VERSION,
-                new ApiVersionsRequest(new ApiVersionsRequestData(), API_VERSIONS_VERSION));
-        return response.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null;
+    private ApiVersionsResponse versions() throws IOException {
+        if (versions == null) {
+            versions = (ApiVersionsResponse) send(
+                    ApiKeys.API_VERSIONS,
+                    API_VERSIONS_VERSION,
+                    new ApiVersionsRequest(new ApiVersionsRequestData(), API_VERSIONS_VERSION));
+        }
+        return versions;
     }
 
     /** What DescribeQuorum says in KRaft mode; empty while the quorum has no leader, and from a voter that is not the leader. */
@@ -141,6 +143,19 @@ public final class BrokerProbe implements AutoCloseable {
         }
     }
 
+    @Override
+    public <R extends AbstractResponse> R send(AbstractRequest.Builder<?> request, Class<R> response)
+            throws IOException {
+        AbstractRequest built = NewestVersion.of(request, versions());
+        return response.cast(send(built.apiKey(), built.version(), built));
+    }
+
+    @Override
+    public ByteBuffer send(RawRequest request) throws IOException {
+        int id = correlationId++;
+        return RawRequest.bodyOf(connection.exchange(request.withHeader(CLIENT_ID, id)), id);
+    }
+
     /** Waits, without a limit, until the broker closes the connection or another thread closes the probe. */
     public void awaitClose() {
         connection.awaitClose();
@@ -153,10 +168,7 @@ public final class BrokerProbe implements AutoCloseable {
 
     /** Whether the broker requires no more in-sync replicas than a partition has. */
     public boolean capsMinIsr() throws IOException {
-        short version = 0;
-        ApiVersionsResponse offered = (ApiVersionsResponse)
-                send(ApiKeys.API_VERSIONS, version, new ApiVersionsRequest.Builder().build(version));
-        ApiVersion produce = offered.apiVersion(ApiKeys.PRODUCE.id);
+        ApiVersion produce = versions().apiVersion(ApiKeys.PRODUCE.id);
         return produce == null || produce.maxVersion() >= BrokerSurvey.PRODUCE_VERSION_WITH_CAPPED_MIN_ISR;
     }
 }

@@ -4,13 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
+import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.OutgoingSecurity;
+import io.regent.broker.client.RawRequest;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
+import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
+import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
+import io.regent.kafka4.common.protocol.ApiMessage;
+import io.regent.kafka4.common.protocol.MessageUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -21,15 +31,23 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands that change topics, groups and leaders, and reading while that happens. Only one test stops brokers, and never broker 1. */
 @Tag("thorough")
@@ -298,5 +316,91 @@ class OperatorCommandsTest {
         awaitEverywhere("replicas elect lossy", "lossy +0 +3 +2 +planned");
         assertThat(values("status", "replicas elect lossy --execute")).containsExactly("elected");
         assertThat(values("leader", "topic describe lossy")).containsExactly("2");
+    }
+
+    /** Joins or leaves the group that is named like its type and its topic, and returns the error code. */
+    private static short heartbeat(String type, String member, int epoch) throws IOException {
+        var part = new StreamsGroupHeartbeatRequestData.Subtopology()
+                .setSubtopologyId("0")
+                .setSourceTopics(List.of(type));
+        var topology = new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(part));
+        ApiMessage request = type.equals("consumer")
+                ? new ConsumerGroupHeartbeatRequestData()
+                        .setGroupId(type)
+                        .setMemberId(member)
+                        .setMemberEpoch(epoch)
+                        .setRebalanceTimeoutMs(300_000)
+                        .setSubscribedTopicNames(List.of(type))
+                        .setTopicPartitions(List.of())
+                : new StreamsGroupHeartbeatRequestData()
+                        .setGroupId(type)
+                        .setMemberId(member)
+                        .setMemberEpoch(epoch)
+                        .setRebalanceTimeoutMs(300_000)
+                        .setProcessId(member)
+                        .setTopology(epoch == 0 ? topology : null)
+                        .setActiveTasks(List.of())
+                        .setStandbyTasks(List.of())
+                        .setWarmupTasks(List.of());
+        String address = Splitter.on(',').splitToList(regent.bootstrap()).getFirst();
+        short version = 0;
+        try (var sender = new BlockingSender(
+                "test",
+                OutgoingSecurity.plaintext(new ListenerName("PLAINTEXT")),
+                (int) CommandCluster.TIMEOUT.toMillis(),
+                Time.SYSTEM)) {
+            ByteBuffer response = sender.send(
+                    new Node(1, Utils.getHost(address), Utils.getPort(address)),
+                    new RawRequest(
+                            request.apiKey(),
+                            version,
+                            MessageUtil.toByteBufferAccessor(request, version).buffer()));
+            // The error follows the throttle time.
+            return response.getShort(response.position() + Integer.BYTES);
+        }
+    }
+
+    private static void joinUntil(String type, String member, String pattern) {
+        await().atMost(CommandCluster.TIMEOUT)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> {
+                    assertThat(heartbeat(type, member, 0)).isZero();
+                    assertThat(out("group describe " + type)).containsPattern(pattern);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "consumer | group.version | consumer:0,1 | consumer:[01]",
+                "streams | streams.version | active:0_0,0_1 | active:0_[01]"
+            })
+    void aGroupOfANewerTypeShowsBothAssignmentsAndIsResetAndDeletedOnceEmpty(
+            String type, String feature, String all, String half) throws Exception {
+        createHourly(type);
+        cluster.admin()
+                .updateFeatures(
+                        Map.of(feature, new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE)),
+                        new UpdateFeaturesOptions())
+                .all()
+                .get();
+
+        joinUntil(type, "first", all + " +reached");
+        joinUntil(type, "second", "nothing +" + half);
+        JsonNode group = regent.run("group describe --json " + type).json().at("/groups/0");
+        assertThat(group.findValuesAsText("member")).containsExactly("first", "first");
+        assertThat(group.at("/members/0/assignment/topics/0/partitions")).hasSize(2);
+        assertThat(group.at("/members/0/targetAssignment/topics/0/partitions")).hasSize(1);
+        assertThat(out("group list")).containsPattern("Reconciling +2 .* " + type + " +" + type);
+        assertThat(refusal("group reset --to end --execute " + type)).contains("has 2 members");
+
+        assertThat(heartbeat(type, "first", -1)).isZero();
+        assertThat(heartbeat(type, "second", -1)).isZero();
+        out("group reset --to end --execute -t " + type + " " + type);
+        assertThat(commits(type)).containsExactly("5", "0");
+        assertThat(values("type", "group describe " + type)).containsExactly(type);
+        out("group delete --execute " + type);
+        assertThat(out("group list")).doesNotContain(type);
     }
 }

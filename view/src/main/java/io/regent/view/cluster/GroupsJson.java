@@ -2,12 +2,15 @@ package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.primitives.Ints;
+import io.regent.broker.group.GroupOutline;
 import io.regent.view.reading.Group;
 import io.regent.view.reading.Groups;
 import io.regent.view.reading.Reading;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -98,6 +101,8 @@ public final class GroupsJson {
     private static void row(JsonGenerator json, Group group) throws IOException {
         Optional<Group.Details> details = group.details();
         json.writeStringField("id", group.id());
+        json.writeStringField(
+                "type", details.map(found -> found.type().toString()).orElse(null));
         json.writeStringField("state", details.map(Group.Details::state).orElse(null));
         json.writeNumberField("coordinator", group.coordinator());
         json.writeObjectField(
@@ -117,11 +122,41 @@ public final class GroupsJson {
                 details.map(Group.Details::uncommittedPartitions).orElse(null));
     }
 
-    private static void member(JsonGenerator json, Group.Member member) throws IOException {
+    private static void member(JsonGenerator json, GroupOutline.Member member) throws IOException {
         json.writeStringField("id", member.id());
         json.writeStringField("clientId", member.clientId());
         json.writeStringField("host", member.host());
-        json.writeObjectField("partitions", member.assignment().map(List::size).orElse(null));
+        json.writeObjectField(
+                "partitions",
+                member.current().map(known -> known.partitions().size()).orElse(null));
+        assignment(json, "assignment", member.current());
+        assignment(json, "targetAssignment", member.target());
+    }
+
+    private static void assignment(JsonGenerator json, String field, Optional<GroupOutline.Assignment> assignment)
+            throws IOException {
+        if (assignment.isEmpty()) {
+            json.writeNullField(field);
+            return;
+        }
+        json.writeObjectFieldStart(field);
+        JsonFields.objects(
+                json,
+                "topics",
+                Optional.of(List.copyOf(assignment.get().byTopic().entrySet())),
+                GroupsJson::topic);
+        json.writeObjectFieldStart("tasks");
+        for (Map.Entry<String, List<String>> role : assignment.get().tasks().entrySet()) {
+            JsonFields.texts(json, role.getKey(), Optional.of(role.getValue()));
+        }
+        json.writeEndObject();
+        json.writeEndObject();
+    }
+
+    private static void topic(JsonGenerator json, Map.Entry<String, List<Integer>> topic) throws IOException {
+        json.writeStringField("topic", topic.getKey());
+        json.writeFieldName("partitions");
+        json.writeArray(Ints.toArray(topic.getValue()), 0, topic.getValue().size());
     }
 
     private static void position(JsonGenerator json, Group.Position position) throws IOException {

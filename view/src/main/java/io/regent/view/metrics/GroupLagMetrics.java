@@ -1,6 +1,7 @@
 package io.regent.view.metrics;
 
 import com.google.common.collect.ImmutableMap;
+import io.regent.broker.group.GroupOutline;
 import io.regent.view.metrics.Exposition.MetricType;
 import io.regent.view.reading.Group;
 import io.regent.view.reading.Groups;
@@ -68,6 +69,7 @@ final class GroupLagMetrics {
                     "Members of a group",
                     Exposition.labels(Map.of("consumergroup", group)),
                     details.members().size());
+            addType(group, details);
             topics.forEach((topic, positions) -> addSums(group, topic, positions));
         } else {
             omitted += sums;
@@ -78,6 +80,27 @@ final class GroupLagMetrics {
             committed.forEach(position -> addPartition(group, position));
         } else {
             omitted += partitions;
+        }
+    }
+
+    /** These series accompany that of the members, so its limit bounds them too. */
+    private void addType(String group, Group.Details details) {
+        all.add(
+                "regent_consumergroup_info",
+                MetricType.GAUGE,
+                "Always 1; the label has the type of a group",
+                Exposition.labels(ImmutableMap.of(
+                        "consumergroup", group, "type", details.type().toString())),
+                1);
+        if (details.type() != GroupOutline.Type.CLASSIC) {
+            all.add(
+                    "regent_consumergroup_reconciling_members",
+                    MetricType.GAUGE,
+                    "Members of a group whose current assignment differs from their target",
+                    Exposition.labels(Map.of("consumergroup", group)),
+                    details.members().stream()
+                            .filter(GroupOutline.Member::isReconciling)
+                            .count());
         }
     }
 

@@ -1,10 +1,13 @@
 package io.regent.view.reading;
 
 import com.google.common.base.Throwables;
+import io.regent.broker.client.RawRequest;
 import io.regent.broker.cluster.BrokerAccess;
+import io.regent.broker.group.CoordinatorClient;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -48,8 +51,15 @@ final class BrokerCalls {
     record Question<T>(String subject, int partitions, Call<T> call) {}
 
     /** One broker, for the time of a call. */
-    record Peer(Node node, BrokerAccess.Client client) {
-        <R extends AbstractResponse> R send(AbstractRequest.Builder<?> request, Class<R> response) throws IOException {
+    record Peer(Node node, BrokerAccess.Client client) implements CoordinatorClient.Connection {
+        @Override
+        public ByteBuffer send(RawRequest request) throws IOException {
+            return client.send(node, request);
+        }
+
+        @Override
+        public <R extends AbstractResponse> R send(AbstractRequest.Builder<?> request, Class<R> response)
+                throws IOException {
             return response.cast(client.send(node, request));
         }
     }

@@ -1,9 +1,10 @@
 package io.regent.view.reading;
 
 import com.google.common.collect.Lists;
+import io.regent.broker.group.CoordinatorClient;
+import io.regent.broker.group.GroupOutline;
+import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -11,19 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DescribeGroupsRequestData;
-import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
-import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.SchemaException;
-import org.apache.kafka.common.requests.DescribeGroupsRequest;
-import org.apache.kafka.common.requests.DescribeGroupsResponse;
-import org.apache.kafka.common.requests.ListGroupsRequest;
-import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 
@@ -33,47 +25,35 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
  * @param groups by id; empty for a group that is listed, but cannot be read
  */
 record Coordinated(Map<String, Optional<Coordinated.State>> groups, List<String> problems) {
-    /** Groups in one request: few requests, and yet none that holds a thread of the broker for long. */
-    static final int BATCH = 500;
-
-    /** The state of a group that was deleted after it was listed. */
-    private static final String DEAD = "Dead";
-
-    record State(String name, List<Group.Member> members, Map<TopicPartition, Long> committed) {
+    record State(GroupOutline group, Map<TopicPartition, Long> committed) {
         /** Those with a committed offset or a member; some come twice. */
         Stream<TopicPartition> partitions() {
             return Stream.concat(
                     committed.keySet().stream(),
-                    members.stream().flatMap(member -> member.assignment().orElse(List.of()).stream()));
+                    group.members().stream().flatMap(member -> member.partitions().stream()));
         }
     }
 
     private record Offsets(Errors error, Map<TopicPartition, Long> committed) {}
 
-    static Coordinated read(BrokerCalls.Peer coordinator) throws IOException {
-        ListGroupsResponseData listed = coordinator
-                .send(new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponse.class)
-                .data();
+    static Coordinated read(BrokerCalls.Peer coordinator, MetadataSnapshot now) throws IOException {
+        CoordinatorClient client = new CoordinatorClient(coordinator, now::contains);
+        ListGroupsResponseData listed = CoordinatorClient.list(coordinator);
         Set<Errors> errors = EnumSet.of(Errors.forCode(listed.errorCode()));
         Map<String, Optional<State>> groups = new HashMap<>();
-        for (List<String> ids : Lists.partition(
-                listed.groups().stream().map(ListedGroup::groupId).toList(), BATCH)) {
-            DescribeGroupsResponse described = coordinator.send(
-                    new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(ids)),
-                    DescribeGroupsResponse.class);
-            Map<String, Offsets> offsets = offsets(coordinator, ids);
-            for (DescribedGroup group : described.data().groups()) {
-                Offsets own = offsets.get(group.groupId());
-                Errors error =
-                        group.errorCode() == Errors.NONE.code() ? own.error() : Errors.forCode(group.errorCode());
-                if (error != Errors.NONE) {
-                    errors.add(error);
-                    groups.put(group.groupId(), Optional.empty());
-                } else if (!group.groupState().equals(DEAD)) {
-                    groups.put(
-                            group.groupId(),
-                            Optional.of(new State(group.groupState(), members(group), own.committed())));
-                }
+        for (List<ListedGroup> batch : Lists.partition(listed.groups(), CoordinatorClient.BATCH)) {
+            List<CoordinatorClient.Described> described = client.describe(batch);
+            Map<String, Offsets> offsets = offsets(
+                    coordinator, batch.stream().map(ListedGroup::groupId).toList());
+            for (CoordinatorClient.Described each : described) {
+                Offsets own = offsets.get(each.group().id());
+                Errors error = each.error() == Errors.NONE ? own.error() : each.error();
+                errors.add(error);
+                groups.put(
+                        each.group().id(),
+                        error == Errors.NONE
+                                ? Optional.of(new State(each.group(), own.committed()))
+                                : Optional.empty());
             }
         }
         errors.remove(Errors.NONE);
@@ -114,30 +94,5 @@ record Coordinated(Map<String, Optional<Coordinated.State>> groups, List<String>
             });
         }
         return new Offsets(error, committed);
-    }
-
-    private static List<Group.Member> members(DescribedGroup group) {
-        boolean consumers = group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE);
-        return group.members().stream()
-                .map(member -> new Group.Member(
-                        member.memberId(),
-                        member.clientId(),
-                        member.clientHost().replaceFirst("^/", ""),
-                        consumers ? assignment(member.memberAssignment()) : Optional.empty()))
-                .sorted(Comparator.comparing(Group.Member::id))
-                .toList();
-    }
-
-    /** The bytes are a client's, and no broker checks them. There are none during a rebalance. */
-    private static Optional<List<TopicPartition>> assignment(byte[] bytes) {
-        try {
-            return Optional.of(
-                    bytes.length == 0
-                            ? List.of()
-                            : ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(bytes))
-                                    .partitions());
-        } catch (SchemaException e) {
-            return Optional.empty();
-        }
     }
 }

@@ -1,9 +1,9 @@
 package io.regent.view.reading;
 
+import io.regent.broker.group.GroupOutline;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * A group at one reading. Immutable.
@@ -19,14 +19,12 @@ public record Group(String id, int coordinator, Optional<Details> details) {
      * @param uncommittedPartitions how many partitions of its topics have no committed offset, and so are missing in the lag
      */
     public record Details(
+            GroupOutline.Type type,
             String state,
-            List<Member> members,
+            List<GroupOutline.Member> members,
             List<Position> positions,
             OptionalLong lag,
             long uncommittedPartitions) {}
-
-    /** @param assignment empty if it is not in the consumers' format, as with Kafka Connect */
-    public record Member(String id, String clientId, String host, Optional<List<TopicPartition>> assignment) {}
 
     /**
      * How far a group has read in one partition.

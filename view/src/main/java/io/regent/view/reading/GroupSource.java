@@ -65,8 +65,11 @@ final class GroupSource implements Reading.Source<Groups> {
     private Groups read(Layout layout) throws InterruptedException {
         MetadataSnapshot now = layout.snapshot();
         Set<String> problems = new LinkedHashSet<>(layout.problems());
-        SortedMap<Integer, Coordinated> answers =
-                brokers.ask(new Question<>("groups", 0, Coordinated::read), now, coordinators(now, problems), problems);
+        SortedMap<Integer, Coordinated> answers = brokers.ask(
+                new Question<>("groups", 0, broker -> Coordinated.read(broker, now)),
+                now,
+                coordinators(now, problems),
+                problems);
         answers.values().forEach(answer -> problems.addAll(answer.problems()));
         // The ends are read after the committed offsets, which a consumer could otherwise have moved beyond them.
         Table<String, Integer, Long> ends = ends(now, answers.values(), problems);
@@ -131,10 +134,9 @@ final class GroupSource implements Reading.Source<Groups> {
     private static Group.Details details(
             MetadataSnapshot now, Coordinated.State state, Table<String, Integer, Long> ends) {
         Map<TopicPartition, String> readers = new HashMap<>();
-        state.members()
-                .forEach(member -> member.assignment()
-                        .orElse(List.of())
-                        .forEach(partition -> readers.put(partition, member.id())));
+        state.group()
+                .members()
+                .forEach(member -> member.partitions().forEach(partition -> readers.put(partition, member.id())));
         List<Group.Position> positions = state.partitions()
                 .distinct()
                 .filter(now::contains)
@@ -147,8 +149,9 @@ final class GroupSource implements Reading.Source<Groups> {
                 .sorted(BY_NAME)
                 .toList();
         return new Group.Details(
-                state.name(),
-                state.members(),
+                state.group().type(),
+                state.group().state(),
+                state.group().members(),
                 positions,
                 Group.lagOf(positions),
                 uncommittedPartitions(now, positions));

@@ -2,6 +2,7 @@ package io.regent.view.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.group.GroupOutline;
 import io.regent.testing.Programs;
 import io.regent.view.reading.Group;
 import io.regent.view.reading.Groups;
@@ -21,7 +22,10 @@ class GroupLagMetricsTest {
                         new Group.Position("orders", number, OptionalLong.of(1), OptionalLong.of(3), Optional.empty()))
                 .toList();
         return new Group(
-                id, 1, Optional.of(new Group.Details("Empty", List.of(), positions, Group.lagOf(positions), 0)));
+                id,
+                1,
+                Optional.of(new Group.Details(
+                        GroupOutline.Type.CONSUMER, "Empty", List.of(), positions, Group.lagOf(positions), 0)));
     }
 
     private static String text(Optional<List<Group>> groups) throws IOException {

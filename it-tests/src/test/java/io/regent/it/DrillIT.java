@@ -54,8 +54,9 @@ class DrillIT {
     @Tag("thorough")
     @Test
     void aSecuredClusterLosesNothingInAKillOrACutByProxiesAndItsReportsSaySo(@TempDir Path directory) throws Exception {
-        Path plan =
-                Files.writeString(directory.resolve("secure.drill"), "--secure --pause 1 --expect 60000\nkill\ncut");
+        Path plan = Files.writeString(
+                directory.resolve("secure.drill"),
+                "--secure --pause 1 --expect 60000 --group-protocol consumer\nkill\ncut --victim controller");
         Path json = directory.resolve("figures.json");
         Path html = directory.resolve("report.html");
         String report = PeerProcess.run(
@@ -69,6 +70,9 @@ class DrillIT {
                 .succeeded();
 
         assertThat(report).contains("Nothing acknowledged was lost.");
+        assertThat(report)
+                .contains("No member lost a partition, and no assignment was lost.")
+                .doesNotContain("never changed");
         assertThat(Files.readString(json)).contains("\"secured\" : true");
         assertThat(List.of(report, Files.readString(json), Files.readString(html)))
                 .allSatisfy(text -> assertThat(text)

@@ -81,8 +81,11 @@ class CommandLineTest {
                 "drill --brokers=0              | regent drill: --brokers must be between 1 and 64, not 0",
                 "drill --replication-factor=4   | regent drill: --replication-factor must be between 1 and 3, not 4",
                 "drill --min-insync-replicas=4  | regent drill: --min-insync-replicas must be between 1 and 3, not 4",
-                "drill --victim=nobody          | regent drill: --victim must be controller, leader, follower, each or a"
+                "drill --victim=nobody          | regent drill: --victim must be controller, leader, follower, each, coordinator or a"
                         + " broker id, not: nobody",
+                "drill --group-protocol=consumer --mode=zookeeper | regent drill: --group-protocol consumer cannot be used with",
+                "compare failover --group-protocol=consumer | regent compare failover: --group-protocol consumer cannot be used with",
+                "compare groups --groups=0 | regent compare groups: --groups must be",
                 "drill --bootstrap=h:1          | regent drill: --bootstrap requires --kill-command",
                 "drill --kill-command=true      | regent drill: --kill-command, --restart-command and --zookeeper require",
                 "drill --kafka-home=/nowhere    | regent drill: no Kafka in /nowhere",

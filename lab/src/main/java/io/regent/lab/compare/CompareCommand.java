@@ -43,7 +43,13 @@ import picocli.CommandLine.Spec;
             "Without --kafka-home and --kraft-home, a source checkout downloads Apache Kafka with Maven."
         },
         preprocessor = CompareCommand.SubcommandFirst.class,
-        subcommands = {CompareStartCommand.class, FailoverCommand.class, ControllerCommand.class, TrafficCommand.class})
+        subcommands = {
+            CompareStartCommand.class,
+            FailoverCommand.class,
+            ControllerCommand.class,
+            TrafficCommand.class,
+            CompareGroupsCommand.class
+        })
 public final class CompareCommand implements Callable<Integer> {
     /** A working day on two cores. */
     private static final int MAX_ROUNDS = 100;

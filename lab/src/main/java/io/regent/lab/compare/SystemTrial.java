@@ -106,7 +106,12 @@ final class SystemTrial {
 
     private void drill(ClusterUnderTest cluster, IntConsumer begins) {
         Workload load = Workload.onNewTopic(
-                PARTITIONS, (short) BROKERS, BROKERS - 1, PARTITIONS * Workload.DEFAULT_RATE_PER_PARTITION, false);
+                PARTITIONS,
+                (short) BROKERS,
+                BROKERS - 1,
+                PARTITIONS * Workload.DEFAULT_RATE_PER_PARTITION,
+                false,
+                false);
         DrillPlan plan = new DrillPlan(
                 scenarios.stream().map(scenario -> scenario.step(rounds)).toList(), RECOVERY_TIMEOUT_MS);
         AtomicInteger task = new AtomicInteger();

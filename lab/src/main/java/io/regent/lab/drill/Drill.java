@@ -23,6 +23,11 @@ import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.transfer.TransferLoad;
 import io.regent.lab.drill.transfer.TransferVerdict;
+import io.regent.lab.group.CoordinatorLookup;
+import io.regent.lab.group.DrilledGroups;
+import io.regent.lab.group.GroupFigure;
+import io.regent.lab.group.GroupVerdict;
+import io.regent.lab.report.Numbers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,6 +36,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Node;
 
 /**
  * Runs a drill: creates its topic, injects faults under load, and compares the acknowledged records with the log.
@@ -105,19 +111,25 @@ public final class Drill {
                 DirectWriter writer = new DirectWriter(cluster.clients(), workload);
                 LiveConsumer consumer = new LiveConsumer(kafka.groupConsumer(), workload);
                 TransferLoad transfers =
-                        workload.transactions() ? new TransferLoad(cluster.clients(), workload.topic()) : null) {
+                        workload.transactions() ? new TransferLoad(cluster.clients(), workload.topic()) : null;
+                DrilledGroups groups = workload.consumerGroups()
+                        ? new DrilledGroups(cluster.clients(), workload.topic(), workload.partitions())
+                        : null) {
             DrillContext context = new DrillContext(
                     cluster, workload, ledger, observer, Optional.ofNullable(watch), writer, waiter, view);
             awaitHealth(context);
             startLoad(ledger, load, consumer);
             Optional.ofNullable(transfers).ifPresent(this::startTransfers);
+            Optional.ofNullable(groups).ifPresent(this::startGroups);
+            Optional<GroupVerdict> ofGroups = Optional.empty();
             List<RoundResult> rounds = new ArrayList<>();
             for (Step step : plan.steps()) {
-                for (int number = 1; number <= step.rounds() && mayContinue(rounds); number++) {
+                for (int number = 1; number <= step.rounds() && mayContinue(rounds, ofGroups); number++) {
                     rounds.add(round(context, step, number));
+                    ofGroups = Optional.ofNullable(groups).map(this::checkGroups);
                 }
             }
-            return finish(ledger, load, consumer, Optional.ofNullable(transfers), rounds);
+            return finish(ledger, load, consumer, Optional.ofNullable(transfers), ofGroups, rounds);
         }
     }
 
@@ -144,8 +156,9 @@ public final class Drill {
     }
 
     /** If the cluster did not recover, nothing more is done to it. */
-    private static boolean mayContinue(List<RoundResult> rounds) {
-        return rounds.isEmpty() || rounds.getLast().recovered();
+    private static boolean mayContinue(List<RoundResult> rounds, Optional<GroupVerdict> groups) {
+        return (rounds.isEmpty() || rounds.getLast().recovered())
+                && groups.flatMap(GroupVerdict::failure).isEmpty();
     }
 
     private void startLoad(WriteLedger ledger, LoadGenerator load, LiveConsumer consumer) {
@@ -163,6 +176,19 @@ public final class Drill {
     private void startTransfers(TransferLoad transfers) {
         view.println("Transactions: " + TransferLoad.DESCRIPTION);
         transfers.start(waiter::await);
+    }
+
+    private void startGroups(DrilledGroups groups) {
+        view.println("Groups: " + DrilledGroups.DESCRIPTION);
+        groups.start(waiter::await);
+    }
+
+    private GroupVerdict checkGroups(DrilledGroups groups) {
+        GroupVerdict verdict = groups.check(waiter::await);
+        view.println("");
+        view.println("Groups, after " + Numbers.count(verdict.get(GroupFigure.COORDINATOR_CHANGES), "change")
+                + " of the coordinator: " + verdict.text());
+        return verdict;
     }
 
     private RoundResult round(DrillContext context, Step step, int number) {
@@ -248,7 +274,16 @@ public final class Drill {
         return last[0];
     }
 
-    private static BrokerAddress choose(Victim who, BrokerView before, ActiveController controller) {
+    private int coordinator() {
+        CoordinatorLookup lookup = new CoordinatorLookup(cluster.clients(), workload.group());
+        List<Node> found = new ArrayList<>();
+        if (!waiter.await(() -> lookup.find().map(found::add).isPresent())) {
+            throw new CommandFailure("cannot choose a victim: group " + workload.group() + " has no coordinator");
+        }
+        return found.getFirst().id();
+    }
+
+    private BrokerAddress choose(Victim who, BrokerView before, ActiveController controller) {
         int id = switch (who) {
             case Victim.Controller c -> controller.brokerId();
             case Victim.Leader l -> before.partitions().get(0).leader();
@@ -256,6 +291,7 @@ public final class Drill {
                 before.leadsMostBesides(controller.brokerId())
                         .orElseThrow(() -> new CommandFailure(
                                 "cannot choose a follower as victim: the controller is the only live broker"));
+            case Victim.Coordinator c -> coordinator();
             case Victim.Broker broker -> broker.id();
             case Victim.Roles roles -> throw new IllegalStateException("only a host or a rack has roles");
             case Victim.Each each -> throw new IllegalStateException("a round has one kind of victim");
@@ -273,6 +309,7 @@ public final class Drill {
             LoadGenerator load,
             LiveConsumer consumer,
             Optional<TransferLoad> transfers,
+            Optional<GroupVerdict> groups,
             List<RoundResult> rounds) {
         view.println("");
         view.println("Reading all records back");
@@ -293,7 +330,8 @@ public final class Drill {
                 longestGaps(rounds),
                 verdict,
                 consumer.distinct(),
-                transferred);
+                transferred,
+                groups);
     }
 
     /** The longest gap of each partition, without the gaps that the drill itself causes between faults by moving leaders. */

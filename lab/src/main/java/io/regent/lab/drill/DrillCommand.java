@@ -307,6 +307,8 @@ public final class DrillCommand implements Callable<Integer> {
         }
         if (mode == KafkaMode.kraft) {
             options.requireNoZooKeeper(plan);
+        } else if (mode != null || kafkaHome != null) {
+            options.requireClassicGroups("use --mode kraft");
         }
         if (bootstrap != null) {
             checkBootstrap(plan);

@@ -12,6 +12,7 @@ import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.Site;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +92,21 @@ final class DrillOptions {
                     + " exactly once, the total is unchanged, and no aborted record is visible.")
     private boolean transactions;
 
+    /** The values of the consumers' {@code group.protocol}. */
+    enum GroupProtocol {
+        classic,
+        consumer
+    }
+
+    @Option(
+            names = "--group-protocol",
+            paramLabel = "NAME",
+            defaultValue = "classic",
+            description =
+                    "classic or consumer (default: classic). With consumer, also run groups of that protocol (KIP-848), make"
+                            + " their coordinator the default victim, and verify that no member loses a partition and no assignment is lost.")
+    private GroupProtocol groupProtocol;
+
     @Mixin
     private FaultOptions fault;
 
@@ -117,6 +133,7 @@ final class DrillOptions {
      */
     DrillPlan plan(Integer kills, Optional<DrillFile> file) {
         requireWithin("--patience", patience, Duration.ofMillis(1), FaultOptions.MAX_TIME);
+        fault.setDefaultVictim(usesConsumerProtocol() ? "coordinator" : "controller");
         List<Step> steps =
                 file.isEmpty() ? List.of(fault.step(kills, fault)) : file.get().steps(fault);
         return new DrillPlan(steps, patience.toMillis());
@@ -181,10 +198,34 @@ final class DrillOptions {
                 needs(plan, Need.LINKS),
                 smallDisk,
                 secure,
-                overrides,
+                settings(overrides),
                 keep,
                 layout,
                 times == Times.usual ? EnsembleTimes.USUAL : EnsembleTimes.RECOMMENDED);
+    }
+
+    private Map<String, String> settings(Map<String, String> overrides) {
+        Map<String, String> settings = new LinkedHashMap<>(overrides);
+        if (usesConsumerProtocol()) {
+            // By default a group gets one new assignment a second, and most faults would fall between two rebalances.
+            settings.putIfAbsent("group.consumer.assignment.interval.ms", "0");
+        }
+        return settings;
+    }
+
+    private boolean usesConsumerProtocol() {
+        return groupProtocol == GroupProtocol.consumer;
+    }
+
+    /**
+     * @param remedy how to choose another system with this command
+     * @throws CommandFailure when the groups need a protocol that Apache Kafka does not have in ZooKeeper mode
+     */
+    void requireClassicGroups(String remedy) {
+        if (usesConsumerProtocol()) {
+            throw new CommandFailure(
+                    "--group-protocol consumer cannot be used with Apache Kafka in ZooKeeper mode: " + remedy);
+        }
     }
 
     private static int defaultBrokers(DrillPlan plan) {
@@ -283,6 +324,7 @@ final class DrillOptions {
                 replicationFactor,
                 minInsyncReplicas,
                 rate == null ? Workload.DEFAULT_RATE_PER_PARTITION * partitions : rate,
-                transactions);
+                transactions,
+                usesConsumerProtocol());
     }
 }

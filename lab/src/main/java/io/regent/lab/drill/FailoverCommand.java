@@ -70,6 +70,9 @@ public final class FailoverCommand implements Callable<Integer> {
         if (chosen.names(shape.secure()).contains(SystemOptions.Name.kraft)) {
             options.requireNoZooKeeper(plan);
         }
+        if (chosen.names(shape.secure()).contains(SystemOptions.Name.zookeeper)) {
+            options.requireClassicGroups(shape.secure() ? "use --only regent" : "use --only regent,kraft");
+        }
         PrintWriter out = spec.commandLine().getOut();
         // Find all systems first, so that a wrong directory is reported at once and not after the first drill.
         List<DrilledSystem> systems = chosen.names(shape.secure()).stream()

@@ -45,7 +45,7 @@ final class FaultOptions {
             paramLabel = "BROKER",
             completionCandidates = VictimNames.class,
             description =
-                    "controller, leader (of partition 0), follower (the broker other than the controller that leads the most partitions), each (these three in turn) or a broker id (default: controller)."
+                    "controller, leader (of partition 0), follower (the broker other than the controller that leads the most partitions), each (these three in turn), coordinator (of the drill's group) or a broker id (default: controller)."
                             + " For --fault host and zone also zookeeper-leader, neither or both; each is then controller, zookeeper-leader and neither in turn.")
     private String victim;
 
@@ -94,6 +94,12 @@ final class FaultOptions {
                             + Units.MILLISECONDS_HELP)
     private Duration expected;
 
+    private String defaultVictim = "controller";
+
+    void setDefaultVictim(String name) {
+        defaultVictim = name;
+    }
+
     /**
      * @param rounds how often, or null for the fault's own number
      * @param common the options for all faults of a file, or these same ones
@@ -114,7 +120,7 @@ final class FaultOptions {
             requireWithin("--expect", outage, Duration.ofMillis(1), MAX_TIME);
         }
         Victim whom = kind.needs().contains(Need.VICTIM)
-                ? Victim.parse(first(victim, common.victim, "controller"))
+                ? Victim.parse(first(victim, common.victim, common.defaultVictim))
                 : new Victim.Controller();
         if (whom instanceof Victim.Roles && !(kind instanceof LostSite)) {
             throw new CommandFailure("--victim " + first(victim, common.victim, "")

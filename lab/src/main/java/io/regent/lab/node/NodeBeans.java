@@ -4,6 +4,8 @@ import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import io.regent.cli.common.CommandFailure;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.util.Map;
 import java.util.Set;
 import javax.management.JMException;
@@ -66,6 +68,15 @@ public final class NodeBeans implements AutoCloseable {
     /** Calls an operation without parameters. */
     public void call(ObjectName bean, String operation) {
         var unused = read(beans -> beans.invoke(bean, operation, new Object[0], new String[0]));
+    }
+
+    /** The bytes of heap that are in use after a full collection. */
+    public long liveHeapBytes() {
+        return read(beans -> {
+            var memory = ManagementFactory.getPlatformMXBean(beans, MemoryMXBean.class);
+            memory.gc();
+            return memory.getHeapMemoryUsage().getUsed();
+        });
     }
 
     private interface Reading<T> {

@@ -7,7 +7,8 @@ import java.util.List;
 /** The broker that a drill kills. */
 public sealed interface Victim {
     /** The words that {@link #parse} reads. */
-    List<String> NAMES = List.of("controller", "leader", "follower", "each", "zookeeper-leader", "neither", "both");
+    List<String> NAMES =
+            List.of("controller", "leader", "follower", "each", "coordinator", "zookeeper-leader", "neither", "both");
 
     /** The active controller at the time of the kill. */
     record Controller() implements Victim {}
@@ -17,6 +18,9 @@ public sealed interface Victim {
 
     /** The broker that leads most of the topic's partitions, but is not the controller. */
     record Follower() implements Victim {}
+
+    /** The coordinator of the drill's group at the time of the kill. */
+    record Coordinator() implements Victim {}
 
     /** The controller, the leader and the follower in turn. */
     record Each() implements Victim {
@@ -52,6 +56,7 @@ public sealed interface Victim {
             case "controller" -> new Controller();
             case "leader" -> new Leader();
             case "follower" -> new Follower();
+            case "coordinator" -> new Coordinator();
             case "each" -> new Each();
             case "zookeeper-leader" -> new Roles(false, true);
             case "neither" -> new Roles(false, false);
@@ -72,7 +77,7 @@ public sealed interface Victim {
 
     private static CommandFailure unreadable(String text, NumberFormatException cause) {
         return new CommandFailure(
-                "--victim must be controller, leader, follower, each or a broker id, not: " + text
+                "--victim must be controller, leader, follower, each, coordinator or a broker id, not: " + text
                         + Nearest.hint(text, NAMES),
                 cause);
     }

@@ -1,6 +1,7 @@
 package io.regent.lab.drill.load;
 
 import io.regent.lab.drill.transfer.TransferLoad;
+import io.regent.lab.group.DrilledGroups;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param minInsyncReplicas the topic's min.insync.replicas
  * @param recordsPerSecond over all partitions
  * @param transactions whether transfers in transactions run beside these records
+ * @param consumerGroups whether groups of the consumer protocol (KIP-848) run beside them
  */
 public record Workload(
         String topic,
@@ -23,7 +25,8 @@ public record Workload(
         short replicationFactor,
         int minInsyncReplicas,
         long recordsPerSecond,
-        boolean transactions) {
+        boolean transactions,
+        boolean consumerGroups) {
     /**
      * A record every 20 ms for each partition, which is the resolution of a gap. Twice this rate keeps two slow cores busy before
      * any kill, and gaps would show the wait for a core.
@@ -36,7 +39,8 @@ public record Workload(
             short replicationFactor,
             int minInsyncReplicas,
             long recordsPerSecond,
-            boolean transactions) {
+            boolean transactions,
+            boolean consumerGroups) {
         long run = new SecureRandom().nextLong();
         return new Workload(
                 "regent-drill-" + Long.toHexString(run),
@@ -45,7 +49,13 @@ public record Workload(
                 replicationFactor,
                 minInsyncReplicas,
                 recordsPerSecond,
-                transactions);
+                transactions,
+                consumerGroups);
+    }
+
+    /** The group whose coordinator a fault can hit. */
+    public String group() {
+        return consumerGroups ? DrilledGroups.steadyId(topic) : topic;
     }
 
     /** All topics that it creates, with their numbers of partitions. */

@@ -7,6 +7,9 @@ import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferLoad;
 import io.regent.lab.drill.transfer.TransferVerdict;
+import io.regent.lab.group.DrilledGroups;
+import io.regent.lab.group.GroupFigure;
+import io.regent.lab.group.GroupVerdict;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
 import io.regent.lab.report.Fields;
@@ -54,6 +57,9 @@ public final class DrillReport {
     static final List<Row<TransferVerdict>> TRANSACTIONS =
             Stream.of(TransferFigure.values()).map(DrillReport::row).toList();
 
+    static final List<Row<GroupVerdict>> GROUPS =
+            Stream.of(GroupFigure.values()).map(DrillReport::row).toList();
+
     private DrillReport() {}
 
     private static Cell time(long nanos) {
@@ -65,6 +71,10 @@ public final class DrillReport {
     }
 
     private static Row<TransferVerdict> row(TransferFigure figure) {
+        return new Row<>(figure.field(), figure.label(), all -> Cell.count(all.get(figure), figure.mustBeZero()));
+    }
+
+    private static Row<GroupVerdict> row(GroupFigure figure) {
         return new Row<>(figure.field(), figure.label(), all -> Cell.count(all.get(figure), figure.mustBeZero()));
     }
 
@@ -90,6 +100,7 @@ public final class DrillReport {
                 new Block.Lines(alarms)));
         DrainReport.section(rounds).ifPresent(blocks::add);
         drill.transfers().ifPresent(transfers -> blocks.add(transactions(transfers)));
+        drill.groups().ifPresent(groups -> blocks.add(groups(groups)));
         blocks.add(new Block.Lines(
                 Stream.concat(drill.judgements().stream().map(Judgement::text), Stream.of(DrillText.conclusion(drill)))
                         .toList()));
@@ -168,6 +179,17 @@ public final class DrillReport {
                 new Block.Lines(List.of(verdict.text())));
     }
 
+    private static Block groups(GroupVerdict verdict) {
+        return Block.section(
+                "groups",
+                "Consumer groups",
+                new Block.Drawing(() -> List.of(
+                        tag("p.soft", "The drill ran " + DrilledGroups.DESCRIPTION + "."),
+                        tag(verdict.passed() ? "p.passed" : "p.troubled", verdict.text()))),
+                Table.of(verdict, GROUPS),
+                new Block.Lines(List.of(verdict.text())));
+    }
+
     /** The drill's JSON, with times in milliseconds. */
     public static Fields fields(DrillResult drill) {
         return Fields.of("cluster", drill.cluster())
@@ -183,7 +205,15 @@ public final class DrillReport {
                 .with(
                         "faults",
                         drill.judgements().stream().map(DrillReport::fields).toList())
-                .with("transactions", drill.transfers().map(DrillReport::fields));
+                .with("transactions", drill.transfers().map(DrillReport::fields))
+                .with("groups", drill.groups().map(DrillReport::fields));
+    }
+
+    private static Fields fields(GroupVerdict verdict) {
+        return Fields.NONE
+                .withRows(verdict, GROUPS)
+                .with("failure", verdict.failure())
+                .with("passed", verdict.passed());
     }
 
     private static Fields fields(TransferVerdict verdict) {

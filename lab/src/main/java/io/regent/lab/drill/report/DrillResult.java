@@ -3,6 +3,7 @@ package io.regent.lab.drill.report;
 import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferVerdict;
+import io.regent.lab.group.GroupVerdict;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param verdict the check of the records
  * @param consumed distinct records that the consumer group received
  * @param transfers the check of the transactional load, if there was one
+ * @param groups the check of the groups of the consumer protocol, if there were any
  */
 public record DrillResult(
         String cluster,
@@ -26,7 +28,8 @@ public record DrillResult(
         List<Long> longestGapsNanos,
         Verdict verdict,
         long consumed,
-        Optional<TransferVerdict> transfers) {
+        Optional<TransferVerdict> transfers,
+        Optional<GroupVerdict> groups) {
     public long longestGapNanos() {
         return longestGapsNanos.stream().mapToLong(Long::longValue).max().orElse(0);
     }
@@ -49,11 +52,12 @@ public record DrillResult(
         return judgements().stream().allMatch(Judgement::asExpected);
     }
 
-    /** Whether no acknowledged record is lost, the log holds no foreign ones, transactions held, and the cluster always recovered. */
+    /** Whether no acknowledged record is lost, the log holds no foreign ones, transactions and groups held, and the cluster always recovered. */
     public boolean unharmed() {
         return verdict.nothingLost()
                 && verdict.foreign() == 0
                 && transfers.map(TransferVerdict::passed).orElse(true)
+                && groups.map(GroupVerdict::passed).orElse(true)
                 && recovered();
     }
 

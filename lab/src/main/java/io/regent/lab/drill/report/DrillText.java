@@ -53,6 +53,9 @@ public final class DrillText {
         if (result.transfers().isPresent() && !result.transfers().get().passed()) {
             return "FAILED: " + result.transfers().get().text();
         }
+        if (result.groups().isPresent() && !result.groups().get().passed()) {
+            return "FAILED: " + result.groups().get().text();
+        }
         if (!result.asExpected()) {
             return "FAILED: nothing acknowledged was lost, but the cluster did not behave as expected.";
         }

@@ -83,6 +83,9 @@ public final class FailoverReport {
         if (first.transfers().isPresent()) {
             rows.addAll(Row.ofPart(result -> result.drill().transfers(), DrillReport.TRANSACTIONS));
         }
+        if (first.groups().isPresent()) {
+            rows.addAll(Row.ofPart(result -> result.drill().groups(), DrillReport.GROUPS));
+        }
         int rounds = first.rounds().size();
         String heading = first.rounds().getFirst().fault()
                 + (rounds == 1 ? ", one round" : ", median of " + rounds + " rounds (min to max)");

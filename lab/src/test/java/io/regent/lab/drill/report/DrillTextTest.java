@@ -10,6 +10,8 @@ import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferVerdict;
+import io.regent.lab.group.GroupFigure;
+import io.regent.lab.group.GroupVerdict;
 import io.regent.lab.report.JsonRenderer;
 import io.regent.lab.report.TextRenderer;
 import java.util.List;
@@ -20,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class DrillTextTest {
     private static final long MS = 1_000_000;
     private static final long LIMIT_MS = 1_000;
-    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200, false);
+    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200, false, false);
 
     private static DrillResult result(Verdict verdict, boolean recovered) {
         RoundResult round = round(160, recovered);
@@ -32,6 +34,7 @@ class DrillTextTest {
                 List.of(10 * MS, 160 * MS),
                 verdict,
                 100,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -80,7 +83,15 @@ class DrillTextTest {
     void severalKillsHaveTheMedianOfTheirLongestGaps() {
         List<RoundResult> rounds = List.of(round(200), round(900), round(100), round(300));
         DrillResult result = new DrillResult(
-                "c", Optional.empty(), WORKLOAD, rounds, List.of(900 * MS), verdict(0, 0), 100, Optional.empty());
+                "c",
+                Optional.empty(),
+                WORKLOAD,
+                rounds,
+                List.of(900 * MS),
+                verdict(0, 0),
+                100,
+                Optional.empty(),
+                Optional.empty());
 
         assertThat(text(result)).anyMatch(line -> line.matches(" *Longest wait, median of the rounds +250 ms"));
     }
@@ -104,6 +115,7 @@ class DrillTextTest {
                 List.of(0L),
                 verdict(0, 0),
                 100,
+                Optional.empty(),
                 Optional.empty());
 
         assertThat(late.passed()).isFalse();
@@ -135,5 +147,25 @@ class DrillTextTest {
 
         assertThat(result.passed()).isFalse();
         assertThat(text(result)).endsWith("FAILED: Change in the sum of all accounts: -5.");
+    }
+
+    @Test
+    void aLostAssignmentFailsTheDrillAndIsInItsJson() {
+        DrillResult good = SampleDrills.drill("Regent", 0, SampleDrills.kill(100, 2));
+        GroupVerdict groups = new GroupVerdict(Map.of(GroupFigure.ASSIGNMENTS_LOST, 2L), Optional.empty());
+        DrillResult result = new DrillResult(
+                good.cluster(),
+                good.security(),
+                good.workload(),
+                good.rounds(),
+                good.longestGapsNanos(),
+                good.verdict(),
+                good.consumed(),
+                good.transfers(),
+                Optional.of(groups));
+
+        assertThat(result.passed()).isFalse();
+        assertThat(DrillText.conclusion(result)).isEqualTo("FAILED: Assignments that a coordinator lost: 2.");
+        assertThat(JsonRenderer.text(DrillReport.of(result))).contains("\"assignmentsLost\" : 2");
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class FailoverReportTest {
     private static final long MS = 1_000_000;
-    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200, false);
+    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200, false, false);
 
     private static FailoverResult drill(String name, long lost, long... gapsMs) {
         List<RoundResult> rounds =
@@ -32,7 +32,15 @@ class FailoverReportTest {
         return new FailoverResult(
                 name,
                 new DrillResult(
-                        name, Optional.empty(), WORKLOAD, rounds, List.of(0L, 0L), verdict, 1_000, Optional.empty()));
+                        name,
+                        Optional.empty(),
+                        WORKLOAD,
+                        rounds,
+                        List.of(0L, 0L),
+                        verdict,
+                        1_000,
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private static RoundResult round(long gapMs, boolean elected) {

@@ -67,11 +67,12 @@ public final class SampleDrills {
         return new DrillResult(
                 name,
                 Optional.empty(),
-                new Workload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false),
+                new Workload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false, false),
                 List.of(rounds),
                 rounds[0].longestGapsNanos(),
                 new Verdict(7_080, new Verdict.Unknown(0, 0), lost, 0, 0, 0, 0, List.of()),
                 7_080,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -84,7 +85,8 @@ public final class SampleDrills {
                 drill.longestGapsNanos(),
                 drill.verdict(),
                 drill.consumed(),
-                Optional.of(transfers));
+                Optional.of(transfers),
+                Optional.empty());
     }
 
     /** A drill with transactions that waited longer than expected, so that no part of its JSON is empty. */

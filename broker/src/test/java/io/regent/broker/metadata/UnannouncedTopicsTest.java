@@ -2,15 +2,34 @@ package io.regent.broker.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.api.controller.LocalController;
+import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.topic.MetadataHandler;
+import io.regent.broker.network.Request;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 
 class UnannouncedTopicsTest {
@@ -110,5 +129,93 @@ class UnannouncedTopicsTest {
         impatient.awaitAllAnnounced().get(10, TimeUnit.SECONDS);
 
         assertThat(impatient.contains("orders")).isTrue();
+    }
+
+    @Test
+    void aRequestByIdWaitsUntilItsTopicIsAnnounced() throws Exception {
+        announce(List.of());
+        CompletableFuture<MetadataResponse> response = requestById(first, IDS.get("orders"));
+
+        announce(List.of(leads("orders", 1), leads("bills", 1)));
+
+        assertThat(response.get(10, TimeUnit.SECONDS).data().topics())
+                .extracting(topic -> topic.name())
+                .containsExactly("orders");
+    }
+
+    @Test
+    void anIdIsCalledUnknownOnlyWhenAllTopicsAreAnnounced() throws Exception {
+        UnannouncedTopics impatient = new UnannouncedTopics(cache, List.of("orders"), nowNanos::get, 20);
+        announce(List.of());
+        assertThat(requestById(impatient, IDS.get("orders"))
+                        .get(10, TimeUnit.SECONDS)
+                        .data()
+                        .topics())
+                .isEmpty();
+
+        announce(List.of(leads("orders", 1)));
+
+        assertThat(requestById(impatient, Uuid.randomUuid())
+                        .get(10, TimeUnit.SECONDS)
+                        .errorCounts())
+                .containsOnlyKeys(Errors.UNKNOWN_TOPIC_ID);
+    }
+
+    /** Sends Metadata as a Java consumer does that has subscribed to a regular expression. */
+    private CompletableFuture<MetadataResponse> requestById(UnannouncedTopics unannounced, Uuid id) {
+        ApiRouter.Builder router = ApiRouter.builder();
+        new MetadataHandler("cluster", cache, unannounced, new Standby(), false, null).register(router);
+        MetadataRequest body = new MetadataRequest.Builder(List.of(id)).build();
+        RequestContext context = new RequestContext(
+                new RequestHeader(ApiKeys.METADATA, body.version(), "consumer", 1),
+                "connection",
+                InetAddress.getLoopbackAddress(),
+                KafkaPrincipal.ANONYMOUS,
+                new ListenerName("PLAINTEXT"),
+                SecurityProtocol.PLAINTEXT,
+                ClientInformation.EMPTY,
+                false);
+        Client client = new Client(new CompletableFuture<>());
+        router.build().handle(new Request(context, body, client));
+        return client.response();
+    }
+
+    private record Client(CompletableFuture<MetadataResponse> response) implements Request.Responder {
+        @Override
+        public void reply(Request request, AbstractResponse sent) {
+            response.complete((MetadataResponse) sent);
+        }
+
+        @Override
+        public void replyNothing(Request request) {
+            disconnect(request, "no response");
+        }
+
+        @Override
+        public void disconnect(Request request, String reason) {
+            response.completeExceptionally(new AssertionError(reason));
+        }
+    }
+
+    private static final class Standby implements LocalController {
+        @Override
+        public boolean isActive() {
+            return false;
+        }
+
+        @Override
+        public OptionalInt controllerId() {
+            return OptionalInt.empty();
+        }
+
+        @Override
+        public boolean isSuspectedDead(int brokerId) {
+            return false;
+        }
+
+        @Override
+        public CompletableFuture<ControllerResponse> request(Event.Request request) {
+            throw new UnsupportedOperationException();
+        }
     }
 }

@@ -95,8 +95,11 @@ public final class MetadataHandler {
     }
 
     private CompletableFuture<Void> awaitAnnounced(MetadataRequest body) {
-        // A request with a bare topic id may mean any topic.
-        boolean namesAll = !body.isAllTopics() && body.data().topics().stream().allMatch(topic -> topic.name() != null);
+        // A topic id may mean any topic. Java clients send it with an empty name.
+        boolean namesAll = !body.isAllTopics()
+                && body.data().topics().stream()
+                        .allMatch(
+                                topic -> topic.name() != null && topic.topicId().equals(Uuid.ZERO_UUID));
         return namesAll
                 ? unannounced.awaitAnnounced(body.data().topics().stream()
                         .map(MetadataRequestTopic::name)
@@ -122,6 +125,7 @@ public final class MetadataHandler {
     }
 
     private CompletableFuture<MetadataResponse> responseTo(Request request, MetadataRequest body) {
+        boolean knowsAllTopics = unannounced.isEmpty();
         MetadataSnapshot now = metadata.current();
         MetadataResponses describe = new MetadataResponses(now, request.context().listenerName, body.version());
         List<MetadataResponseTopic> topics = new ArrayList<>();
@@ -142,6 +146,11 @@ public final class MetadataHandler {
                     describe(topic, now, describe).ifPresentOrElse(topics::add, () -> missing.add(topic.name()));
                 }
             }
+        }
+        if (!knowsAllTopics) {
+            // The topic may exist. A consumer asks again for an id that is left out, but Java's can stall after this
+            // error.
+            topics.removeIf(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_ID.code());
         }
         return missingTopics(request, body, missing).thenApply(errors -> {
             errors.forEach((topic, error) -> topics.add(erroneous(error, topic, Uuid.ZERO_UUID)));

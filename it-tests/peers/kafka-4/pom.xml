@@ -1,14 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. No test needs this
-       one, so it is no module of the build either: the comparison fetches it. -->
+  <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. -->
   <groupId>io.regent.peers</groupId>
   <artifactId>kafka-4</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Regent :: peers :: kafka-4</name>
-  <description>The newest Apache Kafka 4: its broker and controller, fetched when they are compared with</description>
+  <description>The newest Apache Kafka 4: its broker and controller</description>
 
   <dependencies>
     <dependency>

@@ -11,6 +11,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +40,22 @@ class ClientsIT {
     @Test
     void javaClientsOfThe4LineCreateProduceAndConsume() throws Exception {
         probeWith("clients-4", "java4");
+    }
+
+    @Test
+    void aJavaConsumerOfThe4LineReadsAndCommitsWithTheConsumerProtocol() throws Exception {
+        try (MemberHost java = MemberHost.ofJava(cluster.bootstrap());
+                var producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", cluster.bootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            createTopic("new-protocol");
+            producer.send(new ProducerRecord<>("new-protocol", "one")).get();
+
+            java.start("new-protocol", "a", "new-protocol");
+
+            java.awaitCommitted("new-protocol", List.of("one"));
+        }
     }
 
     private static void probeWith(String peer, String topic) throws Exception {

@@ -45,17 +45,18 @@ class ConformanceIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
 
     /** One coordinator of each kind, short pauses, and nothing that happens by itself on a slow machine. */
-    static final Map<String, String> SETTINGS = Map.of(
-            "offsets.topic.num.partitions", "1",
-            "transaction.state.log.num.partitions", "1",
-            "replica.fetch.backoff.ms", "20",
-            "replica.fetch.wait.max.ms", "100",
-            "log.cleaner.dedupe.buffer.size", "2097152",
-            "log.retention.ms", "-1",
-            "offsets.commit.timeout.ms", "60000",
-            "replica.lag.time.max.ms", "120000",
-            "zookeeper.session.timeout.ms", "40000",
-            "regent.failure.silence.timeout.ms", "0");
+    static final Map<String, String> SETTINGS = Settings.merged(
+            Map.of(
+                    "offsets.topic.num.partitions", "1",
+                    "transaction.state.log.num.partitions", "1",
+                    "replica.fetch.backoff.ms", "20",
+                    "replica.fetch.wait.max.ms", "100",
+                    "log.cleaner.dedupe.buffer.size", "2097152",
+                    "log.retention.ms", "-1",
+                    "offsets.commit.timeout.ms", "60000",
+                    "replica.lag.time.max.ms", "120000",
+                    "zookeeper.session.timeout.ms", "40000"),
+            Map.of("regent.failure.silence.timeout.ms", "0", "regent.features.auto.enable", "false"));
 
     @AutoClose
     private static Side kafka;

@@ -32,7 +32,7 @@ final class MixedLauncher implements NodeLauncher {
             "-XX:-BytecodeVerificationRemote");
 
     private final NodeLauncher regent = new RegentLauncher();
-    private final Map<String, NodeLauncher> chosen = new HashMap<>();
+    private final Map<String, Function<Path, List<String>>> chosen = new HashMap<>();
     private Function<Path, List<String>> zooKeeper = regent::zooKeeperCommand;
     private List<String> jvmOptions = List.of();
 
@@ -45,15 +45,23 @@ final class MixedLauncher implements NodeLauncher {
     MixedLauncher kafka(String peer, List<String> archiveOptions, int... brokers) {
         NodeLauncher kafka = new KafkaLauncher(PeerProcess.libraries(peer), kafkaJvm(archiveOptions));
         for (int broker : brokers) {
-            chosen.put(NodeName.broker(broker).toString(), kafka);
+            chosen.put(NodeName.broker(broker).toString(), kafka::brokerCommand);
         }
         return this;
+    }
+
+    /** Selects the Apache Kafka of a peer module for a broker whose properties are those of KRaft mode. */
+    void kraft(String peer, int broker) {
+        chosen.put(
+                NodeName.broker(broker).toString(),
+                properties -> PeerProcess.builder(peer, "kafka.Kafka", properties.toString())
+                        .command());
     }
 
     /** Selects Regent for these brokers. */
     MixedLauncher regent(int... brokers) {
         for (int broker : brokers) {
-            chosen.put(NodeName.broker(broker).toString(), regent);
+            chosen.put(NodeName.broker(broker).toString(), regent::brokerCommand);
         }
         return this;
     }
@@ -99,6 +107,6 @@ final class MixedLauncher implements NodeLauncher {
     @Override
     public List<String> brokerCommand(Path properties) {
         String node = properties.getParent().getFileName().toString();
-        return withJvmOptions(chosen.getOrDefault(node, regent).brokerCommand(properties));
+        return withJvmOptions(chosen.getOrDefault(node, regent::brokerCommand).apply(properties));
     }
 }

@@ -31,7 +31,7 @@ public record Difference(String where, String field, String kafka, String regent
                 continue;
             }
             all.addAll(between(
-                    step.api().name + ": " + step.title(), step.toString(), kafka.get(number), regent.get(number)));
+                    step.api().name() + ": " + step.title(), step.toString(), kafka.get(number), regent.get(number)));
         }
         return all;
     }

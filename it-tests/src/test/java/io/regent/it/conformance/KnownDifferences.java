@@ -107,7 +107,7 @@ public final class KnownDifferences {
                 Pattern.DOTALL);
     }
 
-    private static Pattern glob(String text) {
+    static Pattern glob(String text) {
         return Pattern.compile(
                 Splitter.on('*').splitToStream(text).map(Pattern::quote).collect(Collectors.joining(".*")),
                 Pattern.DOTALL);

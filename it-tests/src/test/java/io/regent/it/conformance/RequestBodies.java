@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Field;
 import org.apache.kafka.common.protocol.types.Schema;
@@ -35,15 +34,15 @@ final class RequestBodies {
 
     private RequestBodies() {}
 
-    static Struct of(ApiKeys api, short version, String defaults, String fields) throws IOException {
-        Schema[] schemas = api.messageType.requestSchemas();
+    static Struct of(Api api, short version, String defaults, String fields) throws IOException {
+        List<Schema> schemas = api.requestSchemas();
         JsonNode given = JSON.readTree("{" + fields + "}");
         given.fieldNames().forEachRemaining(name -> {
-            if (Stream.of(schemas).noneMatch(schema -> has(schema, name))) {
-                throw new IllegalArgumentException("no version of " + api.name + " has the field " + name);
+            if (schemas.stream().noneMatch(schema -> has(schema, name))) {
+                throw new IllegalArgumentException("no version of " + api.name() + " has the field " + name);
             }
         });
-        return struct(schemas[version], given, (ObjectNode) JSON.readTree("{" + defaults + "}"), version);
+        return struct(schemas.get(version), given, (ObjectNode) JSON.readTree("{" + defaults + "}"), version);
     }
 
     private static boolean has(Type type, String name) {
@@ -98,7 +97,7 @@ final class RequestBodies {
             case "BOOLEAN" -> given.asBoolean();
             case "INT8" -> (byte) given.asInt();
             case "INT16" -> (short) given.asInt();
-            case "INT32" -> given.asInt();
+            case "INT32", "UINT16" -> given.asInt();
             case "INT64" -> given.asLong();
             case "FLOAT64" -> given.asDouble();
             case "STRING" -> given.asText();

@@ -54,6 +54,8 @@ final class ResponseFields {
             "operation",
             "permissionType",
             "tokenId",
+            "subtopologyId",
+            "statusCode",
             "isFutureKey");
 
     /** Kafka's classes link the elements of a collection by these. */
@@ -71,7 +73,7 @@ final class ResponseFields {
     }
 
     /** @param mask gets a field's name and value, and returns what to show */
-    static Map<String, String> of(Message response, short version, BinaryOperator<String> mask) {
+    static Map<String, String> of(Object response, short version, BinaryOperator<String> mask) {
         ResponseFields fields = new ResponseFields(version, mask);
         fieldsOf(response).forEach(fields::add);
         return fields.byPath;
@@ -84,25 +86,30 @@ final class ResponseFields {
     private void add(String path, Object value) {
         switch (value) {
             case null -> byPath.put(path, "null");
-            case Message message -> fieldsOf(message).forEach((name, inner) -> add(path + "." + name, inner));
+            case Object message
+            when isMessage(message) -> fieldsOf(message).forEach((name, inner) -> add(path + "." + name, inner));
             case Records records -> addRecords(path, records);
-            case Collection<?> list when list.stream().anyMatch(Message.class::isInstance) -> addElements(path, list);
+            case Collection<?> list when list.stream().anyMatch(ResponseFields::isMessage) -> addElements(path, list);
             case byte[] bytes -> add(path, new String(bytes, StandardCharsets.ISO_8859_1));
             case Collection<?> list -> add(path, list.toString().replace(" ", ""));
             default -> byPath.put(path, mask.apply(nameIn(path), value.toString()));
         }
     }
 
+    private static boolean isMessage(Object value) {
+        return value instanceof Message || value instanceof io.regent.kafka4.common.protocol.Message;
+    }
+
     private void addElements(String path, Collection<?> elements) {
         Map<String, Integer> seen = new HashMap<>();
         for (Object element : elements) {
-            String name = nameOf((Message) element);
+            String name = nameOf(element);
             int times = seen.merge(name, 1, Integer::sum);
             add(path + "[" + name + (times == 1 ? "" : " #" + times) + "]", element);
         }
     }
 
-    private String nameOf(Message element) {
+    private String nameOf(Object element) {
         Map<String, Object> naming = fieldsOf(element);
         naming.keySet().retainAll(NAMING);
         naming.values().removeIf(value -> value == null || value.equals(""));
@@ -111,7 +118,7 @@ final class ResponseFields {
         }
         return naming.entrySet().stream()
                 .flatMap(field -> field.getValue() instanceof Collection<?> parts
-                        ? parts.stream().map(part -> nameOf((Message) part)).sorted()
+                        ? parts.stream().map(part -> nameOf(part)).sorted()
                         : Stream.of(mask.apply(field.getKey(), field.getValue().toString())))
                 .collect(Collectors.joining(" "));
     }
@@ -143,7 +150,7 @@ final class ResponseFields {
         }
     }
 
-    private static Map<String, Object> fieldsOf(Message message) {
+    private static Map<String, Object> fieldsOf(Object message) {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (Field field : message.getClass().getDeclaredFields()) {
             if (!Modifier.isStatic(field.getModifiers())
@@ -154,17 +161,19 @@ final class ResponseFields {
         }
         fields.computeIfPresent("partitionErrorCode", (name, code) -> Errors.forCode((Short) code));
         if (fields.get("errorCode") instanceof Short code) {
-            Errors error = Errors.forCode(code);
-            fields.put("errorCode", error);
+            boolean isKafka3 = message instanceof Message;
+            var ofKafka4 = io.regent.kafka4.common.protocol.Errors.forCode(code);
+            String standard = isKafka3 ? Errors.forCode(code).message() : ofKafka4.message();
+            fields.put("errorCode", isKafka3 ? Errors.forCode(code) : ofKafka4);
             // Regent gives its reasons in its own words. Clients know the standard text of each error.
-            if (error != Errors.NONE && fields.get("errorMessage") instanceof String text && !text.isEmpty()) {
-                fields.put("errorMessage", text.equals(error.message()) ? "(standard text)" : "(own text)");
+            if (code != Errors.NONE.code() && fields.get("errorMessage") instanceof String text && !text.isEmpty()) {
+                fields.put("errorMessage", text.equals(standard) ? "(standard text)" : "(own text)");
             }
         }
         return fields;
     }
 
-    private static Object read(Field field, Message message) {
+    private static Object read(Field field, Object message) {
         try {
             field.setAccessible(true);
             return field.get(message);

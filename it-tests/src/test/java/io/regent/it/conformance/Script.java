@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The requests of a file in {@code resources/conformance}. {@code docs/reference/conformance.md} describes the format. */
@@ -22,27 +22,39 @@ public final class Script {
     private static final Pattern ALTERNATIVES = Pattern.compile("<([^<>]*)>");
     private static final String LET = "let ";
 
-    private final Map<ApiKeys, String> defaults = new EnumMap<>(ApiKeys.class);
+    private final Map<Api, String> defaults = new HashMap<>();
     private final List<Step> steps = new ArrayList<>();
 
+    private final Function<String, Api> apis;
     private final boolean allVersions;
 
     public Script(String name) {
-        this(name, true);
+        this(text(name), text("defaults"), Api.Kafka3::named, true);
     }
 
     /** Each case only in the first and the last of its versions. */
     public static Script shortened(String name) {
-        return new Script(name, false);
+        return new Script(text(name), text("defaults"), Api.Kafka3::named, false);
     }
 
-    private Script(String name, boolean allVersions) {
+    /** A script in the directory {@code kafka4}, which may use the requests of consumer and streams groups. */
+    public static Script ofKafka4(String name) {
+        return new Script(text("kafka4/" + name), text("defaults") + text("kafka4/defaults"), Kafka4Api::named, true);
+    }
+
+    /** One line of such a script, without defaults. */
+    public static Script ofKafka4Request(String line) {
+        return new Script("\n= one request\n" + line, "", Kafka4Api::named, true);
+    }
+
+    private Script(String cases, String defaultFields, Function<String, Api> apis, boolean allVersions) {
+        this.apis = apis;
         this.allVersions = allVersions;
-        for (String line : lines(text("defaults"))) {
-            defaults.put(apiOf(line), line.substring(line.indexOf(' ')) + ",");
+        for (String line : lines(defaultFields)) {
+            defaults.merge(apiOf(line), line.substring(line.indexOf(' ')) + ",", String::concat);
         }
         Splitter.on("\n= ")
-                .splitToStream(AllKeys.fillIn(text(name)))
+                .splitToStream(AllKeys.fillIn(cases))
                 .map(Script::lines)
                 .filter(lines -> !lines.isEmpty())
                 .forEach(lines -> addCase(lines.getFirst(), lines.subList(1, lines.size())));
@@ -53,7 +65,7 @@ public final class Script {
     }
 
     public boolean sends(ApiKeys api, short version) {
-        return steps.stream().anyMatch(step -> step.api() == api && step.version() == version);
+        return steps.stream().anyMatch(step -> step.api().is(api) && step.version() == version);
     }
 
     private void addCase(String heading, List<String> lines) {
@@ -61,7 +73,7 @@ public final class Script {
         int newest = lines.stream()
                 .flatMap(line -> alternatives(line).stream())
                 .filter(line -> !line.startsWith(LET) && matched(REQUEST, line).group(2) == null)
-                .mapToInt(line -> apiOf(line).latestVersion(false))
+                .mapToInt(line -> apiOf(line).latestVersion())
                 .max()
                 .orElse(0);
         int first = number(title.group(2), newest);
@@ -84,8 +96,8 @@ public final class Script {
     private void addRequest(String title, int versionOfCase, String common, String line) {
         List<String> parts = Splitter.on(" ; ").splitToList(line);
         Matcher request = matched(REQUEST, parts.getFirst());
-        ApiKeys api = apiOf(line);
-        short version = (short) number(request.group(2), Math.min(versionOfCase, api.latestVersion(false)));
+        Api api = apiOf(line);
+        short version = (short) number(request.group(2), Math.min(versionOfCase, api.latestVersion()));
         Map<String, String> clauses = parts.stream()
                 .skip(1)
                 .collect(Collectors.toMap(
@@ -116,12 +128,8 @@ public final class Script {
                 .toList();
     }
 
-    private static ApiKeys apiOf(String line) {
-        String name = firstWord(line);
-        return Stream.of(ApiKeys.values())
-                .filter(api -> api.name.equals(name))
-                .findAny()
-                .orElseThrow(() -> new IllegalArgumentException("there is no such request: " + line));
+    private Api apiOf(String line) {
+        return apis.apply(firstWord(line));
     }
 
     private static String firstWord(String text) {

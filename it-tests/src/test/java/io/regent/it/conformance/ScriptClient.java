@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.awaitility.Awaitility;
 
 /** Sends the requests of scripts to one cluster. What a script keeps, later ones can use. One thread at a time. */
@@ -78,7 +77,7 @@ public final class ScriptClient implements AutoCloseable {
         if (step.has("unanswered")) {
             return Map.of("connection", send(step).isServed() ? "open" : "closed");
         }
-        Optional<ApiMessage> first = send(step).receive();
+        Optional<Object> first = send(step).receive();
         return compared(
                 step,
                 isAwaited(step, first)
@@ -111,15 +110,20 @@ public final class ScriptClient implements AutoCloseable {
         return wire;
     }
 
-    private static boolean isAwaited(Step step, Optional<ApiMessage> response) {
+    private static boolean isAwaited(Step step, Optional<Object> response) {
         Map<String, String> fields = fields(step, response, (name, value) -> value);
         boolean reached = step.pairs("until").entrySet().stream()
-                .allMatch(wanted -> valuesOf(wanted.getKey(), fields).equals(List.of(wanted.getValue())));
+                .allMatch(wanted -> allMatch(valuesOf(wanted.getKey(), fields), wanted.getValue()));
         return fields.values().stream().noneMatch(PASSING::contains)
                 && (reached || (isDenial(fields) && !step.has("as")));
     }
 
-    private Map<String, String> compared(Step step, Optional<ApiMessage> response) {
+    private static boolean allMatch(List<String> values, String wanted) {
+        return !values.isEmpty()
+                && values.stream().allMatch(KnownDifferences.glob(wanted).asMatchPredicate());
+    }
+
+    private Map<String, String> compared(Step step, Optional<Object> response) {
         Map<String, String> sent = step.has("keep") ? fields(step, response, (any, value) -> value) : Map.of();
         if (step.has("as") || !isDenial(sent)) {
             step.pairs("keep")
@@ -135,7 +139,7 @@ public final class ScriptClient implements AutoCloseable {
         return fields;
     }
 
-    private static Map<String, String> fields(Step step, Optional<ApiMessage> response, BinaryOperator<String> mask) {
+    private static Map<String, String> fields(Step step, Optional<Object> response, BinaryOperator<String> mask) {
         return response.map(message -> ResponseFields.of(message, step.version(), mask))
                 .orElse(Map.of("connection", "closed"));
     }

@@ -99,10 +99,10 @@ public final class ScriptUsers implements AutoCloseable {
     }
 
     private static boolean onlyReads(Step step) {
-        boolean mayCreate = step.api() == ApiKeys.METADATA
+        boolean mayCreate = step.api().is(ApiKeys.METADATA)
                 && (step.version() < FIRST_METADATA_THAT_MAY_NOT_CREATE
                         || step.fields().contains("allowAutoTopicCreation"));
-        return READING.contains(step.api()) && !mayCreate;
+        return (READING.stream().anyMatch(step.api()::is) || step.api().name().endsWith("GroupDescribe")) && !mayCreate;
     }
 
     @Override

@@ -5,7 +5,6 @@ import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * One request of a script, in one version, to one broker. Immutable.
@@ -15,13 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * @param clauses what follows the fields, by its first word
  */
 record Step(
-        String title,
-        ApiKeys api,
-        short version,
-        int broker,
-        String defaults,
-        String fields,
-        Map<String, String> clauses) {
+        String title, Api api, short version, int broker, String defaults, String fields, Map<String, String> clauses) {
     private static final Set<String> CLAUSES =
             Set.of("until", "keep", "ignore", "later", "collect", "unanswered", "as");
 

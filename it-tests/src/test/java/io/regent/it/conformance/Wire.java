@@ -11,22 +11,22 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.types.Struct;
-import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.utils.Utils;
 
 /** A connection to a broker that sends whatever it is given. One thread at a time. */
 final class Wire implements AutoCloseable {
 
     private final Socket socket;
-    private RequestHeader sent;
+    private final RequestHeaderData sent = new RequestHeaderData().setClientId("conformance");
+    private Api sentApi;
 
     Wire(int port, Duration timeout) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -53,9 +53,14 @@ final class Wire implements AutoCloseable {
         }
     }
 
-    void send(ApiKeys api, short version, Struct body) throws IOException {
-        sent = new RequestHeader(api, version, "conformance", sent == null ? 0 : sent.correlationId() + 1);
-        ByteBuffer header = MessageUtil.toByteBuffer(sent.data(), sent.headerVersion());
+    private void send(ApiKeys key, short version, Struct body) throws IOException {
+        send(new Api.Kafka3(key), version, body);
+    }
+
+    void send(Api api, short version, Struct body) throws IOException {
+        sentApi = api;
+        sent.setRequestApiKey(api.id()).setRequestApiVersion(version).setCorrelationId(sent.correlationId() + 1);
+        ByteBuffer header = MessageUtil.toByteBuffer(sent, api.requestHeaderVersion(version));
         int size = header.remaining() + body.sizeOf();
         ByteBuffer frame =
                 ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(header);
@@ -64,13 +69,12 @@ final class Wire implements AutoCloseable {
     }
 
     /** The response to the last request; empty if the broker has closed the connection instead. */
-    Optional<ApiMessage> receive() throws IOException {
+    Optional<Object> receive() throws IOException {
         try {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             byte[] frame = new byte[in.readInt()];
             in.readFully(frame);
-            return Optional.of(
-                    AbstractResponse.parseResponse(ByteBuffer.wrap(frame), sent).data());
+            return Optional.of(parse(ByteBuffer.wrap(frame)));
         } catch (EOFException | SocketException closed) {
             close();
             return Optional.empty();
@@ -78,6 +82,15 @@ final class Wire implements AutoCloseable {
             close();
             throw unanswered;
         }
+    }
+
+    private Object parse(ByteBuffer frame) throws IOException {
+        short version = sent.requestApiVersion();
+        ResponseHeader header = ResponseHeader.parse(frame, sentApi.responseHeaderVersion(version));
+        if (header.correlationId() != sent.correlationId()) {
+            throw new IOException(header + " is not the response to " + sent);
+        }
+        return sentApi.parseResponse(frame, version);
     }
 
     /** Whether the broker still answers, and has sent nothing else before. */

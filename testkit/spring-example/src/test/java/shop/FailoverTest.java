@@ -18,6 +18,7 @@ class FailoverTest extends KafkaTestBase {
     void ordersAreShippedWhenTheControllerIsKilled(RegentCluster cluster, @Autowired Orders orders) {
         List<String> placed = IntStream.range(0, 20).mapToObj(n -> "order " + n).toList();
         placed.subList(0, 10).forEach(orders::place);
+        await().atMost(Duration.ofSeconds(60)).until(() -> orders.shipped().contains(placed.getFirst()));
 
         int killed = cluster.killController();
         placed.subList(10, 20).forEach(orders::place);

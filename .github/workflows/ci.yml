@@ -24,6 +24,7 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
+      - uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4

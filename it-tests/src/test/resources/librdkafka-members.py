@@ -12,6 +12,7 @@ COORDINATOR_MOVES = {
     KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
     KafkaError._WAIT_COORD,
     KafkaError._TRANSPORT,
+    KafkaError._TIMED_OUT,
 }
 
 

@@ -39,7 +39,8 @@ record ProducerIdBlocks(Term term, OptionalInt unregistered) {
     }
 
     private Outcome check(ClusterImage now, ControllerRequests.AllocateProducerIds request) {
-        var broker = now.broker(request.brokerId());
+        // Clients may still reach a suspected broker, and an idempotent producer cannot write without an id.
+        var broker = now.registration(request.brokerId());
         boolean isThisController = broker.isEmpty() && unregistered.equals(OptionalInt.of(request.brokerId()));
         if (broker.isEmpty() && !isThisController) {
             return Outcome.refused(

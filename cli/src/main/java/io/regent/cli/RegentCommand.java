@@ -11,6 +11,7 @@ import io.regent.cli.client.UserCommand;
 import io.regent.cli.cluster.ClusterCommand;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
+import io.regent.cli.migrate.MigrateCommand;
 import io.regent.cli.replicas.ReplicasCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class RegentCommand implements Callable<Integer> {
                 new HealthCommand(),
                 new FeatureCommand(),
                 new ReplicasCommand(),
-                new MaintenanceCommand()));
+                new MaintenanceCommand(), new MigrateCommand()));
         all.addAll(LabJar.commands());
         all.addAll(List.of(new ContainerCommand(), new PrepareCommand(), new CompletionCommand(), new HelpCommand()));
         return all;

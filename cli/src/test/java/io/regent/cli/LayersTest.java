@@ -20,6 +20,7 @@ class LayersTest {
                         "io.regent.cli.check",
                         "io.regent.cli.operations",
                         "io.regent.cli.client",
+                        "io.regent.cli.migrate",
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
                         "io.regent.cli.container",

@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Creates findings, and the parts of their messages. Pure. */
-final class Findings {
+public final class Findings {
     /** The most names in one message. */
     static final int MAX_NAMES = 10;
 
     private Findings() {}
 
-    static Finding of(String code, Level level, String message, String remedy) {
+    public static Finding of(String code, Level level, String message, String remedy) {
         return ofNodes(code, level, List.of(), message, remedy);
     }
 
@@ -53,7 +53,7 @@ final class Findings {
     }
 
     /** The first names, and how many more there are. */
-    static String some(Collection<?> names) {
+    public static String some(Collection<?> names) {
         String first = names.stream().limit(MAX_NAMES).map(String::valueOf).collect(Collectors.joining(", "));
         return names.size() > MAX_NAMES ? first + " and " + (names.size() - MAX_NAMES) + " more" : first;
     }

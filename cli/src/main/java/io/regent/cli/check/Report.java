@@ -1,23 +1,21 @@
 package io.regent.cli.check;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.ImmutableMap;
+import io.regent.cli.common.JsonText;
 import io.regent.cli.common.Terminal;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The findings of a check, the most serious first, for people and for scripts. Immutable. */
-record Report(List<Finding> findings) {
+public record Report(List<Finding> findings) {
     private static final String INDENT = " ".repeat(9);
 
-    Report {
+    public Report {
         findings = findings.stream()
                 .distinct()
                 .sorted(Comparator.comparing(Finding::level))
@@ -29,6 +27,11 @@ record Report(List<Finding> findings) {
     }
 
     String text() {
+        return lines(verdict()).stream().map(Terminal::printable).collect(Collectors.joining(System.lineSeparator()));
+    }
+
+    /** @param verdict the end of the last line */
+    public List<String> lines(String verdict) {
         List<String> lines = new ArrayList<>();
         for (Finding finding : findings) {
             lines.add("%-8s %s".formatted(finding.level(), finding.code())
@@ -41,8 +44,8 @@ record Report(List<Finding> findings) {
             lines.add("");
         }
         lines.add("Errors: %s, not checked: %s, warnings: %s. %s"
-                .formatted(count(Level.ERROR), count(Level.UNKNOWN), count(Level.WARNING), verdict()));
-        return lines.stream().map(Terminal::printable).collect(Collectors.joining(System.lineSeparator()));
+                .formatted(count(Level.ERROR), count(Level.UNKNOWN), count(Level.WARNING), verdict));
+        return lines;
     }
 
     private String verdict() {
@@ -53,36 +56,35 @@ record Report(List<Finding> findings) {
     }
 
     String json() {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
-            json.writeStartObject();
-            json.writeNumberField("errors", count(Level.ERROR));
-            json.writeNumberField("unknown", count(Level.UNKNOWN));
-            json.writeNumberField("warnings", count(Level.WARNING));
-            json.writeArrayFieldStart("findings");
-            for (Finding finding : findings) {
-                write(json, finding);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
+        return JsonText.of(document());
     }
 
-    private static void write(JsonGenerator json, Finding finding) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("code", finding.code());
-        json.writeStringField("level", finding.level().name());
-        json.writeStringField("message", finding.message());
-        json.writeStringField("key", finding.key().orElse(null));
-        json.writeArrayFieldStart("nodes");
-        for (int node : finding.nodes()) {
-            json.writeNumber(node);
-        }
-        json.writeEndArray();
-        json.writeStringField("remedy", finding.remedy());
-        json.writeEndObject();
+    /** The fields of the JSON. */
+    public Map<String, Object> document() {
+        return ImmutableMap.of(
+                "errors",
+                count(Level.ERROR),
+                "unknown",
+                count(Level.UNKNOWN),
+                "warnings",
+                count(Level.WARNING),
+                "findings",
+                findings.stream().map(Report::fields).toList());
+    }
+
+    private static Map<String, Object> fields(Finding finding) {
+        return ImmutableMap.of(
+                "code",
+                finding.code(),
+                "level",
+                finding.level().name(),
+                "message",
+                finding.message(),
+                "key",
+                finding.key(),
+                "nodes",
+                finding.nodes(),
+                "remedy",
+                finding.remedy());
     }
 }

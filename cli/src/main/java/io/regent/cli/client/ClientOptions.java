@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The options that select a cluster by its brokers, and {@code --json}. Filled by the command line; one thread. */
-final class ClientOptions {
+public final class ClientOptions {
     @Option(
             names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT",
@@ -45,7 +45,7 @@ final class ClientOptions {
         return json;
     }
 
-    Output output() {
+    public Output output() {
         return new Output(spec.commandLine().getOut(), spec.commandLine().getErr(), json);
     }
 
@@ -98,7 +98,7 @@ final class ClientOptions {
      * @param timeout of each request
      * @throws CommandFailure if no broker responds
      */
-    ClusterClient connect(Duration timeout) {
+    public ClusterClient connect(Duration timeout) {
         Destination destination = destination();
         requireRunning(destination);
         return ClusterClient.connect(destination, timeout);

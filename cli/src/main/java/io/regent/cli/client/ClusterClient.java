@@ -36,10 +36,12 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /** A cluster that responds: its metadata, Kafka's clients for it, and their failures as sentences. One thread. */
-final class ClusterClient implements AutoCloseable {
+public final class ClusterClient implements AutoCloseable {
     /** The most that a command waits for one broker whose response it can do without. A hung one must not take the whole timeout. */
     private static final Duration OPTIONAL_RESPONSE = Duration.ofSeconds(5);
 
@@ -69,6 +71,24 @@ final class ClusterClient implements AutoCloseable {
         return destination;
     }
 
+    /** The address of the broker that has responded first. */
+    public String address() {
+        return contact.address();
+    }
+
+    /**
+     * Sends a request that the admin client does not offer, on a connection of its own.
+     *
+     * @throws CommandFailure if the broker at this address does not respond
+     */
+    public AbstractResponse send(String address, AbstractRequest request) {
+        try (Contact broker = Contact.open(address, destination.settings(), timeout)) {
+            return broker.probe().send(request.apiKey(), request.version(), request);
+        } catch (IOException e) {
+            throw failure("query the broker at " + address, e);
+        }
+    }
+
     Contact contact() {
         return contact;
     }
@@ -94,7 +114,7 @@ final class ClusterClient implements AutoCloseable {
         }
     }
 
-    Admin admin() {
+    public Admin admin() {
         if (admin == null) {
             Map<String, Object> config = config(Map.of());
             config.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
@@ -108,7 +128,7 @@ final class ClusterClient implements AutoCloseable {
      * @param action completes "cannot ..."
      * @throws CommandFailure whose cause is Kafka's exception
      */
-    <T> T await(KafkaFuture<T> request, String action) {
+    public <T> T await(KafkaFuture<T> request, String action) {
         try {
             return request.toCompletionStage().toCompletableFuture().join();
         } catch (CompletionException e) {

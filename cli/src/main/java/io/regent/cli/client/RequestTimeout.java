@@ -7,9 +7,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code --timeout} of the commands that wait only for the cluster. Filled by the command line; one thread. */
-final class RequestTimeout {
+public final class RequestTimeout {
     /** Longer than a failover of Apache Kafka with its default ZooKeeper session. */
-    static final Duration DEFAULT = Duration.ofSeconds(30);
+    public static final Duration DEFAULT = Duration.ofSeconds(30);
 
     /** Kafka's clients take timeouts as an int of milliseconds, and add some of them up. */
     private static final Duration MAX = Duration.ofDays(1);
@@ -26,7 +26,7 @@ final class RequestTimeout {
     }
 
     /** For a timeout of a client. */
-    static final class Converter implements ITypeConverter<Duration> {
+    public static final class Converter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
             Duration timeout = Units.parseDuration(text);

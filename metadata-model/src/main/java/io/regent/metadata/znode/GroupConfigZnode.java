@@ -2,6 +2,7 @@ package io.regent.metadata.znode;
 
 import com.google.common.hash.Hashing;
 import com.google.common.net.PercentEscaper;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,6 +27,17 @@ public final class GroupConfigZnode {
         return name.length() <= MAX_NAME_LENGTH
                 ? name
                 : HASHED + Hashing.sha256().hashString(group, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * The reverse of {@link #name}.
+     *
+     * @throws IllegalArgumentException if the name is not percent-encoded
+     */
+    public static String group(String name, Map<String, String> stored) {
+        return name.startsWith(HASHED)
+                ? stored.getOrDefault(GROUP_ID, name)
+                : URLDecoder.decode(name, StandardCharsets.UTF_8);
     }
 
     /** The content of the znode for a group with these overrides. */

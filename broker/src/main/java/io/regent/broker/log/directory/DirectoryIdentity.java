@@ -16,6 +16,9 @@ import org.apache.kafka.metadata.properties.PropertiesUtils;
  * ZooKeeper mode). Stateless; any thread may call it. It never overwrites the ids of another broker or cluster.
  */
 public final class DirectoryIdentity {
+    /** The file that marks a directory which {@code regent migrate apply} has begun to prepare for Kafka 4. */
+    public static final String MIGRATION_JOURNAL = "regent-migration.json";
+
     private static final String FILE_NAME = "meta.properties";
 
     private DirectoryIdentity() {}
@@ -29,7 +32,7 @@ public final class DirectoryIdentity {
      *
      * @throws KafkaException naming the file, when it cannot be understood
      */
-    static Optional<MetaProperties> read(File logDir) throws IOException {
+    public static Optional<MetaProperties> read(File logDir) throws IOException {
         File file = file(logDir);
         try {
             Properties properties = PropertiesUtils.readPropertiesFile(file.getAbsolutePath());
@@ -48,6 +51,10 @@ public final class DirectoryIdentity {
 
     /** @throws KafkaException naming the file, what it says and what was expected */
     public static void requireMatch(File logDir, int brokerId, String clusterId) throws IOException {
+        if (new File(logDir, MIGRATION_JOURNAL).exists()) {
+            throw new KafkaException("Log directory " + logDir + " is prepared for Kafka 4. Start Kafka with the new"
+                    + " properties, or restore the directory with \"regent migrate undo\".");
+        }
         Optional<MetaProperties> stored = read(logDir);
         if (stored.isEmpty()) {
             return;

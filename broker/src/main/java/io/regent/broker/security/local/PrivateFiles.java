@@ -16,8 +16,13 @@ public final class PrivateFiles {
     public static void write(Path file, String text) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".next");
         Files.deleteIfExists(next);
-        Files.writeString(Files.createFile(next, permissions(file, "rw-------")), text);
+        Files.writeString(create(next), text);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Creates an empty file, which must not exist. */
+    public static Path create(Path file) throws IOException {
+        return Files.createFile(file, permissions(file, "rw-------"));
     }
 
     /** Leaves a directory that exists as it is. */

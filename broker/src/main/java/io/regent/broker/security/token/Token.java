@@ -32,7 +32,7 @@ public record Token(
                 token.maxTimestamp());
     }
 
-    TokenInformation information() {
+    public TokenInformation information() {
         return new TokenInformation(id, owner, requester, renewers, issueMs, maxMs, expiryMs);
     }
 

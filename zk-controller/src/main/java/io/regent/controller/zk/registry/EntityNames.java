@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Stateless; any thread. Futures complete on the session's thread.
  */
-final class EntityNames {
+public final class EntityNames {
     static final String CLIENTS = "/clients";
 
     private EntityNames() {}
 
     /** The names of all entities of a type. For users this includes their clients, as {@code USER/clients/CLIENT}. */
-    static CompletableFuture<List<String>> read(ZkHandle handle, EntityType type, int maxInFlight) {
+    public static CompletableFuture<List<String>> read(ZkHandle handle, EntityType type, int maxInFlight) {
         CompletableFuture<List<String>> names = handle.children(type.parent());
         return type == EntityType.USERS ? names.thenCompose(users -> withClients(handle, users, maxInFlight)) : names;
     }

@@ -1,0 +1,142 @@
+package io.regent.cli.migrate;
+
+import com.google.common.base.Joiner;
+import io.regent.cli.operations.Output;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.common.utils.Utils;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent migrate apply}. */
+@Command(
+        name = "apply",
+        description = {
+            "Prepare the directories of one node for Kafka 4, and write its new properties.",
+            "It can be interrupted, repeated and undone."
+        })
+final class ApplyCommand extends StepCommand {
+    @Option(
+            names = "--export",
+            required = true,
+            paramLabel = "EXPORT",
+            description = "The file that \"regent migrate export\" has written.")
+    private Path exportFile;
+
+    @Option(
+            names = "--output",
+            required = true,
+            paramLabel = "PROPERTIES",
+            description = "The properties file to write for Kafka 4.")
+    private Path target;
+
+    @Mixin
+    private NodeOptions nodeOptions;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Set a key in the new properties; may be repeated.")
+    private Map<String, String> chosen = new LinkedHashMap<>();
+
+    @Option(
+            names = "--skip-zookeeper",
+            description = "Do not check that the export is current; for a host that cannot reach ZooKeeper.")
+    private boolean skipsZooKeeper;
+
+    @Override
+    int run(OldProperties old, Output output, StepReport report) throws IOException {
+        DurableFiles.requireWritable(target);
+        KRaftNode node = nodeOptions.node(old);
+        output.note("Reading " + exportFile);
+        Export export = Export.read(exportFile);
+        try (DirectoryLocks locks = new DirectoryLocks()) {
+            locks.take(node.directories(), report);
+            NodeDirectories directories = new NodeDirectories(node, report);
+            directories.checkOwn();
+            directories.checkContent(export.header().clusterId());
+            checkRole(node, export, report);
+            // With the wrong directories, the other checks would only bury the cause.
+            if (report.hasErrors()) {
+                return report.refuse(output);
+            }
+            byte[] properties = properties(old, node, export.header(), report);
+            directories.checkReady(export, target, properties);
+            LogChecks.run(node, export.snapshot(), output, report);
+            checkCurrent(old, export.header(), output, report);
+            if (report.hasErrors()) {
+                return report.refuse(output);
+            }
+            output.note("Preparing " + Joiner.on(", ").join(node.directories()));
+            for (NodeDirectories.Step step : directories.applySteps(export, target, properties)) {
+                step.run();
+            }
+        }
+        report.count(export.snapshot());
+        return report.print(
+                output,
+                "Node " + node.id() + " is prepared from export " + export.id()
+                        + ". When all nodes are, start Kafka 4 with " + target + ", without formatting.");
+    }
+
+    private byte[] properties(OldProperties old, KRaftNode node, Export.Header export, StepReport report) {
+        Map<String, String> dynamic = export.listenerSettings()
+                .getOrDefault(Integer.toString(old.brokerId().orElse(node.id())), Map.of());
+        return new NewProperties(old, dynamic, chosen, report)
+                .complete(node, export.clusterId(), export.quorum())
+                .getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private void checkRole(KRaftNode node, Export export, StepReport report) throws IOException {
+        Quorum quorum = export.header().quorum();
+        String address = quorum.voters().get(node.id());
+        if (!node.isBroker() && export.snapshot().brokers().contains(node.id())) {
+            report.add(Problem.WRONG_HOST, "node " + node.id() + " is a broker, so it takes no --controller");
+        } else if (!node.isBroker() && address == null) {
+            report.add(Problem.WRONG_HOST, "node " + node.id() + " is not among the controllers " + quorum);
+        } else if (address != null
+                && !chosen.getOrDefault("listeners", "").contains(quorum.listener() + "://")
+                && !isLocal(Utils.getHost(address))) {
+            report.add(
+                    Problem.WRONG_HOST,
+                    "controller " + node.id() + " has the address " + address
+                            + " (if that is forwarded to this host, name listener " + quorum.listener()
+                            + " in --set listeners=...)");
+        }
+    }
+
+    private static boolean isLocal(String host) throws IOException {
+        try {
+            for (InetAddress address : InetAddress.getAllByName(host)) {
+                if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    private void checkCurrent(OldProperties old, Export.Header export, Output output, StepReport report) {
+        if (skipsZooKeeper) {
+            report.add(Problem.NOT_CHECKED, "whether the export is current, because of --skip-zookeeper");
+            return;
+        }
+        StoredCluster cluster = StoredClusterReader.read(old, output, report);
+        cluster.checkStopped(report);
+        cluster.check(report);
+        if (!cluster.id().equals(export.clusterId())) {
+            report.add(Problem.OTHER_CLUSTER, "ZooKeeper has " + cluster.id() + " and not " + export.clusterId());
+        } else if (!cluster.fingerprint().equals(export.fingerprint())) {
+            report.add(Problem.EXPORT_OUTDATED, exportFile);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.regent.cli.migrate;
+
+import io.regent.cli.operations.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent migrate check}: runs the checks of {@code export} and {@code apply} that do not need a stopped cluster. */
+@Command(
+        name = "check",
+        description = {
+            "Show what stands in the way of the migration, and what would change.",
+            "Run it on each broker's host while the cluster is running. It changes nothing."
+        })
+final class CheckCommand extends StepCommand {
+    @Mixin
+    private SecretsOption secrets;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Set a key in the new properties; may be repeated.")
+    private Map<String, String> chosen = new LinkedHashMap<>();
+
+    @Override
+    int run(OldProperties old, Output output, StepReport report) throws IOException {
+        StoredCluster cluster = StoredClusterReader.read(old, output, report);
+        KRaftNode broker = NodeOptions.broker(old, Optional.empty());
+        cluster.check(report);
+        MetadataRecords records = MetadataRecords.of(cluster, secrets.decryption(old), report);
+        report.count(records.snapshot());
+        var unused = new NewProperties(
+                old, records.listenerSettings().getOrDefault(Integer.toString(broker.id()), Map.of()), chosen, report);
+        if (broker.logDirs().stream().anyMatch(Files::exists)) {
+            NodeDirectories directories = new NodeDirectories(broker, report);
+            directories.checkOwn();
+            directories.checkContent(cluster.id());
+            LogChecks.run(broker, records.snapshot(), output, report);
+        } else {
+            report.add(Problem.NOT_CHECKED, "the logs, since " + broker.logDirs() + " is not on this host");
+        }
+        return report.print(
+                output,
+                report.hasErrors()
+                        ? "Do not stop the cluster yet."
+                        : "No obstacle was found. Kafka 4 needs Java 17, and clients from Kafka 2.1 or newer.");
+    }
+}

@@ -1,0 +1,39 @@
+package io.regent.cli.migrate;
+
+import com.google.common.io.Closer;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.server.util.FileLock;
+
+/** The locks that a broker takes on its directories, so that none starts while they are changed. One thread. */
+final class DirectoryLocks implements AutoCloseable {
+    static final String FILE_NAME = ".lock";
+
+    private final Closer held = Closer.create();
+
+    /** Skips directories that are missing or not writable, which other checks report. A lock file that is created here is deleted again. */
+    void take(List<Path> directories, StepReport report) throws IOException {
+        for (Path directory : directories.stream()
+                .filter(Files::isDirectory)
+                .filter(Files::isWritable)
+                .toList()) {
+            File file = directory.resolve(FILE_NAME).toFile();
+            boolean existed = file.exists();
+            FileLock lock = new FileLock(file);
+            held.register(lock::unlockAndClose);
+            if (!lock.tryLock()) {
+                report.add(Problem.DIRECTORY_IN_USE, directory);
+            } else if (!existed) {
+                held.register(() -> Files.deleteIfExists(file.toPath()));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        held.close();
+    }
+}

@@ -1,0 +1,86 @@
+package io.regent.cli.migrate;
+
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.operations.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent migrate export}. */
+@Command(
+        name = "export",
+        description = {
+            "Write the metadata of a stopped cluster from ZooKeeper to one file.",
+            "The file holds secrets, and is readable only for its owner."
+        })
+final class ExportCommand extends StepCommand {
+    @Option(
+            names = "--controllers",
+            required = true,
+            paramLabel = "ID@HOST:PORT,...",
+            description = "The KRaft controllers. A broker whose id is among them gets both roles.")
+    private String controllers;
+
+    @Option(
+            names = "--output",
+            required = true,
+            paramLabel = "EXPORT",
+            description = "The file to write. An earlier export of this cluster is replaced.")
+    private Path target;
+
+    @Mixin
+    private SecretsOption secrets;
+
+    @Override
+    int run(OldProperties old, Output output, StepReport report) throws IOException {
+        SortedMap<Integer, String> voters = Quorum.parseVoters(controllers);
+        DurableFiles.requireWritable(target);
+        StoredCluster cluster = StoredClusterReader.read(old, output, report);
+        cluster.checkStopped(report);
+        cluster.check(report);
+        MetadataRecords records = MetadataRecords.of(cluster, secrets.decryption(old), report);
+        Optional<Export.Header> earlier =
+                earlier().filter(header -> header.clusterId().equals(cluster.id()));
+        if (earlier.isEmpty() && Files.exists(target) && Files.size(target) > 0) {
+            report.add(Problem.OUTPUT_EXISTS, target);
+        }
+        if (report.hasErrors()) {
+            return report.refuse(output);
+        }
+        output.note("Writing " + target);
+        // With the same password, a repeated export fits the hosts that are prepared already.
+        String password = earlier.map(header -> header.quorum().password())
+                .orElseGet(() -> UUID.randomUUID().toString());
+        Export export = Export.of(
+                cluster, records, new Quorum(voters, Quorum.listenerBeside(listenerNames(old, records)), password));
+        DurableFiles.write(target, export.encode(), target);
+        report.count(export.snapshot());
+        return report.print(
+                output,
+                "Wrote export " + export.id() + " of cluster " + cluster.id() + " to " + target
+                        + ". Leave ZooKeeper running, and run \"regent migrate apply\" with this file for each broker and controller.");
+    }
+
+    private Optional<Export.Header> earlier() {
+        try {
+            return Optional.of(Export.read(target).header());
+        } catch (CommandFailure missingOrNoExport) {
+            return Optional.empty();
+        }
+    }
+
+    private static Set<String> listenerNames(OldProperties old, MetadataRecords records) {
+        return Stream.concat(Stream.of(old.resolved()), records.listenerSettings().values().stream())
+                .flatMap(settings -> NewProperties.listenerNames(settings).stream())
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,36 @@
+package io.regent.cli.migrate;
+
+import com.google.common.base.Joiner;
+import io.regent.cli.operations.Output;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent migrate undo}. It needs neither the export nor ZooKeeper. */
+@Command(name = "undo", description = "Restore the directories of one node, as long as Kafka 4 has not started there.")
+final class UndoCommand extends StepCommand {
+    @Mixin
+    private NodeOptions nodeOptions;
+
+    @Override
+    int run(OldProperties old, Output output, StepReport report) throws IOException {
+        KRaftNode node = nodeOptions.node(old);
+        try (DirectoryLocks locks = new DirectoryLocks()) {
+            locks.take(node.directories(), report);
+            NodeDirectories directories = new NodeDirectories(node, report);
+            directories.checkOwn();
+            if (report.hasErrors()) {
+                return report.refuse(output);
+            }
+            for (NodeDirectories.Step step : directories.undoSteps()) {
+                step.run();
+            }
+            return report.print(
+                    output,
+                    directories.isPrepared()
+                            ? "Node " + node.id()
+                                    + " is as it was before. Start the old brokers only when all of them are."
+                            : "There is nothing to undo in " + Joiner.on(", ").join(node.directories()) + ".");
+        }
+    }
+}

@@ -1,0 +1,414 @@
+package io.regent.cli.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.broker.log.directory.DirectoryIdentity;
+import io.regent.broker.security.sasl.ScramCredentials;
+import io.regent.broker.security.token.Token;
+import io.regent.broker.security.token.TokenLayout;
+import io.regent.cli.common.ClientSettings;
+import io.regent.cli.migrate.NodeDirectories.Step;
+import io.regent.controller.zk.client.Curators;
+import io.regent.controller.zk.server.InProcessServer;
+import io.regent.metadata.Feature;
+import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.PlanHead;
+import io.regent.metadata.ProducerIdBlock;
+import io.regent.metadata.znode.AclZnode;
+import io.regent.metadata.znode.DelegationTokenZnode;
+import io.regent.metadata.znode.FeatureZnode;
+import io.regent.metadata.znode.GroupConfigZnode;
+import io.regent.metadata.znode.PlanZnodes;
+import io.regent.metadata.znode.ProducerIdBlockZnode;
+import io.regent.testing.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.ProducerIdsRecord;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("thorough")
+class MigrateTest {
+    private static final String EXPORT =
+            "export ~/old --output ~/export --controllers 1@127.0.0.1:9093,8@192.0.2.1:9093,9@127.0.0.1:9094";
+    private static final String APPLY = "apply ~/old --export ~/export --output ~/new";
+
+    private static InProcessServer server;
+    private static CuratorFramework zooKeeper;
+
+    private StoppedCluster cluster;
+
+    @BeforeAll
+    static void startZooKeeper(@TempDir Path directory) throws Exception {
+        server = InProcessServer.start(TestPorts.next(), directory, 3_000, Map.of());
+        zooKeeper = Curators.connect(server.connectString(), 60_000, 60_000, ClientSettings.NONE.zooKeeper());
+    }
+
+    @AfterAll
+    static void stopZooKeeper() throws IOException {
+        zooKeeper.close();
+        server.close();
+    }
+
+    @BeforeEach
+    void createCluster(@TempDir Path directory) throws Exception {
+        cluster = new StoppedCluster(zooKeeper, server.connectString(), directory);
+    }
+
+    private Export export() {
+        cluster.run(EXPORT).exitsWith(0);
+        return Export.read(cluster.path("export"));
+    }
+
+    private static List<String> settings(Export export) {
+        return export.snapshot()
+                .all(ConfigRecord.class)
+                .map(each -> each.resourceType() + " " + each.resourceName() + " " + each.name() + "=" + each.value())
+                .toList();
+    }
+
+    @Test
+    void partitionsKeepReplicasAndIsrAndLoseTheirLeaderInANewEpoch() {
+        PartitionRecord leaderless = new PartitionRecord()
+                .setTopicId(Uuid.fromString(StoppedCluster.TOPIC_ID))
+                .setLeader(-1);
+
+        assertThat(export().snapshot().all(PartitionRecord.class))
+                .containsExactly(
+                        leaderless
+                                .duplicate()
+                                .setPartitionId(0)
+                                .setReplicas(List.of(2, 1))
+                                .setIsr(List.of(1))
+                                .setLeaderEpoch(6)
+                                .setPartitionEpoch(1),
+                        leaderless
+                                .duplicate()
+                                .setPartitionId(1)
+                                .setReplicas(List.of(1, 2))
+                                .setIsr(List.of(2))
+                                .setLeaderEpoch(7)
+                                .setPartitionEpoch(0));
+    }
+
+    @Test
+    void settingsFeaturesAndProducerIdsMove() throws Exception {
+        String longGroup = "g".repeat(300);
+        cluster.config(
+                "topics/orders",
+                Map.of(
+                        "message.format.version",
+                        "2.8",
+                        "message.timestamp.difference.max.ms",
+                        "5",
+                        "message.timestamp.after.max.ms",
+                        "6"));
+        cluster.config("brokers/<default>", Map.of("log.retention.ms", "-1"));
+        for (String group : List.of("a/b +", longGroup)) {
+            cluster.config("groups/" + GroupConfigZnode.name(group), GroupConfigZnode.stored(group, Map.of("k", "v")));
+        }
+        cluster.znode(
+                FeatureZnode.PATH,
+                FeatureZnode.encode(FinalizedFeatures.none(1, true)
+                        .with(Feature.byKey("group.version").orElseThrow())));
+        cluster.znode(ProducerIdBlockZnode.PATH, ProducerIdBlockZnode.encode(new ProducerIdBlock(1, 2000, 2999)));
+
+        Export export = export();
+
+        assertThat(settings(export))
+                .containsExactlyInAnyOrder(
+                        "2 orders message.timestamp.before.max.ms=5",
+                        "2 orders message.timestamp.after.max.ms=6",
+                        "4  log.retention.ms=-1",
+                        "32 a/b + k=v",
+                        "32 " + longGroup + " k=v");
+        assertThat(export.snapshot().all(FeatureLevelRecord.class).map(each -> each.name() + "=" + each.featureLevel()))
+                .containsExactly("metadata.version=21", "group.version=1");
+        assertThat(export.snapshot().all(ProducerIdsRecord.class).map(ProducerIdsRecord::nextProducerId))
+                .containsExactly(3000L);
+    }
+
+    @Test
+    void quotasUsersAclsAndTokensMoveAndTheirLossIsNoticed() throws Exception {
+        cluster.config("users/CN%3Dann", ScramCredentials.of(List.of("SCRAM-SHA-512"), "secret", 4096));
+        cluster.config("users/CN%3Dann/clients/<default>", Map.of("producer_byte_rate", "10"));
+        cluster.config("clients/a%20b", Map.of("request_percentage", "1.5"));
+        cluster.config("ips/<default>", Map.of("connection_creation_rate", "3"));
+        cluster.znode(
+                "/kafka-acl-extended/prefixed/Topic/ord",
+                AclZnode.encode(List.of(new AclZnode.Entry("User:bob", "Deny", "*", "Read"))));
+        cluster.znode(
+                DelegationTokenZnode.path("t"),
+                new TokenLayout()
+                        .encode(new Token(
+                                "t", KafkaPrincipal.ANONYMOUS, KafkaPrincipal.ANONYMOUS, List.of(), 1, 20, 30)));
+        StepReport report = new StepReport();
+        Verification verification = new Verification(export().snapshot(), report);
+
+        verification.compareTokens(List.of(), 21);
+        assertThat(report.hasErrors()).isFalse();
+        verification.compareTokens(List.of(), 19);
+        verification.compareQuotas(Map.of());
+        verification.compareUsers(List.of());
+        verification.compareAcls(List.of());
+
+        assertThat(report.subjects().get("different"))
+                .containsExactlyInAnyOrder(
+                        "token t is missing or changed",
+                        "user CN=ann with SCRAM-SHA-512 and 4096 iterations is missing",
+                        "quota producer_byte_rate=10.0 of client-id <default> and user CN=ann is missing",
+                        "quota request_percentage=1.5 of client-id a b is missing",
+                        "quota connection_creation_rate=3.0 of ip <default> is missing",
+                        "ACL "
+                                + new AclBinding(
+                                        new ResourcePattern(ResourceType.TOPIC, "ord", PatternType.PREFIXED),
+                                        new AccessControlEntry(
+                                                "User:bob", "*", AclOperation.READ, AclPermissionType.DENY))
+                                + " is missing");
+    }
+
+    @Test
+    void aDynamicPasswordNeedsItsSecretAndReachesOnlyPrivateFiles() throws Exception {
+        String key = "listener.name.ssl.ssl.key.password";
+        cluster.file("second", "zookeeper.connect=127.0.0.1:1\npassword.encoder.secret=second");
+        cluster.config(
+                "brokers/1",
+                OldProperties.read(cluster.path("second"), Map.of())
+                        .passwords()
+                        .encrypt(Map.of(key, "hush", "listeners", "PLAINTEXT://:1234")));
+        cluster.refuses(EXPORT, "password-undecryptable");
+
+        assertThat(cluster.run(EXPORT + " --secrets-of ~/second").exitsWith(0).out())
+                .doesNotContain("hush");
+        assertThat(cluster.run(APPLY).exitsWith(0).out()).contains(key).doesNotContain("hush");
+
+        assertThat(settings(Export.read(cluster.path("export")))).containsExactly("4 1 " + key + "=hush");
+        assertThat(cluster.path("new"))
+                .content()
+                .contains(key + "=hush", "listeners=PLAINTEXT://:1234,CONTROLLER://127.0.0.1:9093");
+        assertThat(cluster.files().values())
+                .filteredOn(file -> file.contains("hush") || file.contains("export.json"))
+                .hasSize(3)
+                .allMatch(file -> file.startsWith("rw-------"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            node-registered         | /controller | {'version':1,'brokerid':7,'timestamp':'1'}
+            node-registered         | /brokers/ids/2 | {'version':1,'host':'127.0.0.1','port':1,'jmx_port':-1,'timestamp':'1'}
+            kraft-migration         | /migration | {}
+            deletion-pending        | /admin/delete_topics/orders | ""
+            reassignment-running    | /admin/reassign_partitions | {'version':1,'partitions':[{'topic':'orders','partition':0,'replicas':[3]}]}
+            reassignment-running    | /brokers/topics/orders | {'version':3,'topic_id':'q1Sh-9_ISia_zwGINzRvyQ','partitions':{'0':[2,1]},'adding_replicas':{'0':[2]}}
+            topic-without-id        | /brokers/topics/orders | {'version':1,'partitions':{'0':[2,1],'1':[1,2]}}
+            partition-without-state | /brokers/topics/new | {'version':3,'topic_id':'A1Sh-9_ISia_zwGINzRvyQ','partitions':{'0':[2]}}
+            setting-invalid         | /config/topics/orders | {'version':1,'config':{'segment.bytes':'1000'}}
+            setting-invalid         | /config/brokers/2 | {'version':1,'config':{'log.retention.ms':'long'}}
+            feature-unsettled       | /feature | {'version':1,'status':1,'features':{'x':{'min_version_level':1,'max_version_level':1}}}
+            znode-unreadable        | /config/topics/orders | {
+            znode-unreadable        | /config/users/ann | {'version':1,'config':{'SCRAM-SHA-256':'x'}}
+            znode-unreadable        | /kafka-acl/Topic/orders | {
+            znode-unreadable        | /latest_producer_id_block | {
+            """)
+    void exportRefuses(String code, String znode, String content) throws Exception {
+        cluster.znode(znode, content);
+        cluster.refuses(EXPORT, code);
+    }
+
+    @Test
+    void exportRefusesAnOpenPlan() throws Exception {
+        cluster.znode(
+                PlanZnodes.HEAD,
+                PlanZnodes.encode(new PlanHead(
+                        "p",
+                        PlanHead.Origin.OPERATOR,
+                        0,
+                        1,
+                        new TreeSet<>(),
+                        PlanHead.Command.RUN,
+                        OptionalLong.empty(),
+                        1)));
+        cluster.refuses(EXPORT, "plan-open");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            unclean-shutdown   | b/.kafka_cleanshutdown |
+            wrong-host         | b/meta.properties |
+            wrong-host         | b/meta.properties | version=0;broker.id=2
+            other-cluster      | b/meta.properties | version=0;broker.id=1;cluster.id=other
+            log-missing        | b/orders-0 |
+            log-stray          | b/orders-0/partition.metadata |
+            log-stray          | b/orders-0/partition.metadata | version: 0;topic_id: A1Sh-9_ISia_zwGINzRvyQ
+            log-stray          | a/gone-0/file | x
+            log-moving         | a/orders-0.1a-future/file | x
+            log-ahead          | b/orders-0/leader-epoch-checkpoint | 0;1;7 0
+            log-unreadable     | b/orders-0/leader-epoch-checkpoint | 0;2;5 0
+            log-unreadable     | b/orders-0/00000000000000000001.log | this is no record batch
+            log-unreadable     | a/orders-0/file | x
+            log-unreadable     | a/regent-zookeeper/file | x
+            directory-unusable | b/__cluster_metadata-0/quorum-state | x
+            output-exists      | new | x
+            """)
+    void applyRefusesAFileThatIsMissingOrHasTheseLines(String code, String file, String lines) throws Exception {
+        export();
+        if (lines == null) {
+            Utils.delete(cluster.path(file).toFile());
+        } else {
+            cluster.file(file, lines.replace(';', '\n'));
+        }
+        cluster.refuses(APPLY, code);
+    }
+
+    @Test
+    void aControllerNeedsItsOwnIdHostAndDirectory() throws Exception {
+        export();
+        for (int id : List.of(1, 7, 8)) {
+            cluster.refuses(APPLY + " --metadata-dir ~/c --controller " + id, "wrong-host");
+        }
+        cluster.refuses(APPLY + " --metadata-dir ~/a --controller 9", "directory-unusable");
+
+        cluster.run(APPLY + " --metadata-dir ~/c --controller 9").exitsWith(0);
+        assertThat(cluster.path("c/meta.properties")).content().contains("node.id=9", "version=1", StoppedCluster.ID);
+        cluster.run("undo ~/old --metadata-dir ~/c --controller 9").exitsWith(0);
+        assertThat(cluster.path("c")).isEmptyDirectory();
+    }
+
+    @Test
+    void anExportIsOutdatedByABrokersStartAndByASilentEdit() throws Exception {
+        Export first = export();
+        cluster.znode("/brokers/ids/2", "");
+        cluster.deleteZnode("/brokers/ids/2");
+        cluster.refuses(APPLY, "export-outdated");
+
+        assertThat(export().header().zxid()).isGreaterThan(first.header().zxid());
+        cluster.config("clients/a", Map.of("producer_byte_rate", "1"));
+        cluster.refuses(APPLY, "export-outdated");
+
+        assertThat(cluster.run(APPLY + " --skip-zookeeper").exitsWith(0).out()).contains("not-checked");
+        export();
+        cluster.refuses(APPLY, "other-export");
+    }
+
+    @Test
+    void aRepeatedExportIsTheSameAndReplacesNoOtherFile() throws Exception {
+        String first = export().id();
+        assertThat(export().id()).isEqualTo(first);
+        cluster.refuses(EXPORT.replace("~/export", "~/old"), "output-exists");
+    }
+
+    @Test
+    void aTruncatedExportIsRefused() throws Exception {
+        byte[] whole = export().encode();
+        Files.write(cluster.path("export"), Arrays.copyOf(whole, whole.length * 2 / 3));
+        assertThat(cluster.run(APPLY).exitsWith(1).err()).contains("is damaged");
+    }
+
+    @Test
+    void checkAcceptsALockedDirectoryThatApplyRefuses() throws Exception {
+        export();
+        try (DirectoryLocks broker = new DirectoryLocks()) {
+            broker.take(List.of(cluster.path("b")), new StepReport());
+            cluster.refuses(APPLY, "directory-in-use");
+            assertThat(cluster.run("check ~/old").exitsWith(0).out())
+                    .contains("zookeeper.connect", "log.message.timestamp.after.max.ms");
+            cluster.file("a/gone-0/file", "");
+            cluster.refuses("check ~/old", "log-stray");
+        }
+    }
+
+    @Test
+    void regentRefusesAPreparedDirectoryUntilUndoWhichKeepsEditedProperties() throws Exception {
+        export();
+        cluster.run(APPLY).exitsWith(0);
+        cluster.file("new", "edited");
+        assertThatThrownBy(
+                        () -> DirectoryIdentity.requireMatch(cluster.path("b").toFile(), 1, StoppedCluster.ID))
+                .hasMessageContaining("regent migrate undo");
+
+        assertThat(cluster.run("undo ~/old").exitsWith(0).out()).contains("output-kept");
+
+        DirectoryIdentity.requireMatch(cluster.path("b").toFile(), 1, StoppedCluster.ID);
+        assertThat(cluster.path("new")).hasContent("edited");
+    }
+
+    @Test
+    void nothingIsUndoneOrAppliedAfterKafkaHasStarted() throws Exception {
+        export();
+        cluster.run(APPLY + " --metadata-dir ~/c").exitsWith(0);
+        cluster.file("c/__cluster_metadata-0/quorum-state", "");
+
+        cluster.refuses("undo ~/old --metadata-dir ~/c", "kafka-started");
+        cluster.refuses("undo ~/old", "other-export");
+        cluster.refuses(APPLY + " --metadata-dir ~/c", "kafka-started");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "c"})
+    void applyAndUndoCanBothFollowAnInterruptionOfEither(String metadataDir) throws Exception {
+        Export export = export();
+        KRaftNode node = new KRaftNode(
+                1, List.of(cluster.path("a"), cluster.path("b")), Files.createDirectories(cluster.path(metadataDir)));
+        Callable<List<Step>> apply = () -> checked(node, export).applySteps(export, cluster.path("new"), new byte[1]);
+        Callable<List<Step>> undo = () -> checked(node, export).undoSteps();
+        Map<Path, String> before = cluster.files();
+        run(apply.call());
+        Map<Path, String> after = cluster.files();
+
+        for (int done = 0; done < apply.call().size(); done++) {
+            for (Callable<List<Step>> next : List.of(apply, undo)) {
+                for (Callable<List<Step>> interrupted : List.of(apply, undo)) {
+                    run((interrupted.equals(apply) ? undo : apply).call());
+                    run(interrupted.call().stream().limit(done).toList());
+                    run(next.call());
+                    assertThat(cluster.files()).isEqualTo(next.equals(apply) ? after : before);
+                }
+            }
+        }
+    }
+
+    private NodeDirectories checked(KRaftNode node, Export export) throws IOException {
+        StepReport report = new StepReport();
+        NodeDirectories directories = new NodeDirectories(node, report);
+        directories.checkOwn();
+        directories.checkContent(StoppedCluster.ID);
+        directories.checkReady(export, cluster.path("new"), new byte[1]);
+        assertThat(report.subjects()).isEmpty();
+        return directories;
+    }
+
+    private static void run(List<Step> steps) throws IOException {
+        for (Step step : steps) {
+            step.run();
+        }
+    }
+}

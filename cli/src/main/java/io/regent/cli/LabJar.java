@@ -22,10 +22,10 @@ final class LabJar {
     private LabJar() {}
 
     /** Empty if the jar was removed. Sets the calling thread's context class loader, by which Kafka's clients find classes. */
-    static List<Object> commands() {
+    static List<CommandProvider> providers() {
         Thread.currentThread().setContextClassLoader(LOADER);
         return ServiceLoader.load(CommandProvider.class, LOADER).stream()
-                .flatMap(provider -> provider.get().commands().stream())
+                .map(ServiceLoader.Provider::get)
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import io.regent.cli.client.ProduceCommand;
 import io.regent.cli.client.TopicCommand;
 import io.regent.cli.client.UserCommand;
 import io.regent.cli.cluster.ClusterCommand;
+import io.regent.cli.common.CommandProvider;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
 import io.regent.cli.migrate.MigrateCommand;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
@@ -66,11 +68,14 @@ final class RegentCommand implements Callable<Integer> {
 
     /** All commands, in the order of the help. */
     static List<Object> subcommands() {
+        List<CommandProvider> providers = LabJar.providers();
+        CommandLine cluster = new CommandLine(new ClusterCommand());
+        providers.forEach(provider -> provider.clusterCommands().forEach(cluster::addSubcommand));
         List<Object> all = new ArrayList<>(List.of(
                 new ZooKeeperCommand(),
                 new BrokerCommand(),
                 new CheckCommand(),
-                new ClusterCommand(),
+                cluster,
                 new TopicCommand(),
                 new ProduceCommand(),
                 new ConsumeCommand(),
@@ -79,8 +84,9 @@ final class RegentCommand implements Callable<Integer> {
                 new HealthCommand(),
                 new FeatureCommand(),
                 new ReplicasCommand(),
-                new MaintenanceCommand(), new MigrateCommand()));
-        all.addAll(LabJar.commands());
+                new MaintenanceCommand(),
+                new MigrateCommand()));
+        providers.forEach(provider -> all.addAll(provider.commands()));
         all.addAll(List.of(new ContainerCommand(), new PrepareCommand(), new CompletionCommand(), new HelpCommand()));
         return all;
     }

@@ -3,6 +3,7 @@ package io.regent.lab;
 import io.regent.cli.common.CommandProvider;
 import io.regent.lab.compare.CompareCommand;
 import io.regent.lab.drill.DrillCommand;
+import io.regent.lab.rehearsal.RehearsalCommand;
 import io.regent.lab.warmup.WarmUpCommand;
 import java.util.List;
 
@@ -11,5 +12,10 @@ public final class LabCommands implements CommandProvider {
     @Override
     public List<Object> commands() {
         return List.of(new DrillCommand(), new CompareCommand(), new WarmUpCommand());
+    }
+
+    @Override
+    public List<Object> clusterCommands() {
+        return List.of(new RehearsalCommand());
     }
 }

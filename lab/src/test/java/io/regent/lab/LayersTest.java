@@ -28,6 +28,7 @@ class LayersTest {
                         "io.regent.lab.traffic.workload",
                         "io.regent.lab.traffic",
                         "io.regent.lab.compare",
+                        "io.regent.lab.rehearsal",
                         "io.regent.lab.warmup",
                         "io.regent.lab")
                 .check(classes);

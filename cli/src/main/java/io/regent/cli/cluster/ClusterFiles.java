@@ -123,7 +123,7 @@ public record ClusterFiles(Path directory) {
     }
 
     /** A key of a node's properties file; empty when the file or the key does not exist. */
-    Optional<String> setting(NodeName node, String key) {
+    public Optional<String> setting(NodeName node, String key) {
         return Optional.ofNullable(settings(node).get(key));
     }
 
@@ -352,7 +352,7 @@ public record ClusterFiles(Path directory) {
         }
     }
 
-    static String propertiesText(Map<String, String> properties) {
+    public static String propertiesText(Map<String, String> properties) {
         return properties.entrySet().stream()
                 .map(entry -> escaped(entry.getKey()).replaceAll("[ :=#!]", "\\\\$0") + "=" + escaped(entry.getValue())
                         + "\n")

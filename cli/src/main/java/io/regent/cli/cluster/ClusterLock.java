@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
  *
  * <p>One thread. Does not wait: a second command fails at once.
  */
-final class ClusterLock implements AutoCloseable {
+public final class ClusterLock implements AutoCloseable {
     private final FileChannel channel;
 
     private ClusterLock(FileChannel channel) {

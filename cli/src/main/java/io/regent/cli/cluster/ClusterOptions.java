@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
  *
  * <p>Filled by the command line; one thread.
  */
-final class ClusterOptions {
+public final class ClusterOptions {
     /** Far more than a busy machine with two cores needs for a ZooKeeper and three brokers. */
     static final long START_TIMEOUT_MS = 90_000;
 
@@ -38,14 +38,14 @@ final class ClusterOptions {
         return ClusterState.load(files.state()).map(state -> of(files, state));
     }
 
-    LocalCluster requireCluster() {
+    public LocalCluster requireCluster() {
         return cluster()
                 .orElseThrow(() -> new CommandFailure(
                         "there is no cluster in " + files().directory() + " (regent cluster up creates one)"));
     }
 
     /** Locks a cluster that exists. Leaves no directory behind if there is none. */
-    ClusterLock lockCluster() {
+    public ClusterLock lockCluster() {
         return ClusterLock.take(requireCluster().files());
     }
 
@@ -70,7 +70,7 @@ final class ClusterOptions {
     }
 
     /** The command line of a subcommand for the same cluster, to suggest to the user. */
-    String asTyped(String subcommand) {
+    public String asTyped(String subcommand) {
         return suggest("cluster " + subcommand);
     }
 

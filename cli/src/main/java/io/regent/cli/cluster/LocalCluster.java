@@ -226,7 +226,8 @@ public final class LocalCluster {
         start(node, command);
     }
 
-    private Process start(NodeName node, List<String> command) {
+    /** The same, with another command than the launcher's. */
+    public Process start(NodeName node, List<String> command) {
         Process process = NodeStarter.start(command, files.log(node));
         state = state.with(node, NodeProcess.of(process.toHandle()));
         state.store(files.state());
@@ -301,7 +302,7 @@ public final class LocalCluster {
     }
 
     /** Stops these nodes together, paused ones too. Those that do not end in time are killed. */
-    void stop(List<NodeName> nodes) {
+    public void stop(List<NodeName> nodes) {
         send(nodes, Signal.TERM);
         // A paused process handles SIGTERM only after SIGCONT.
         send(nodes.stream().filter(node -> stateOf(node) == ProcessState.PAUSED).toList(), Signal.CONT);

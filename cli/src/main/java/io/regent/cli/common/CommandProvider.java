@@ -6,4 +6,7 @@ import java.util.List;
 public interface CommandProvider {
     /** New instances of picocli commands, in the order of the help. */
     List<Object> commands();
+
+    /** The same for the subcommands of {@code regent cluster}. */
+    List<Object> clusterCommands();
 }

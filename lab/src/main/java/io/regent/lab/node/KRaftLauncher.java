@@ -3,6 +3,7 @@ package io.regent.lab.node;
 import io.regent.cli.node.BrokerJvm;
 import io.regent.cli.node.NodeLauncher;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -43,6 +44,18 @@ public final class KRaftLauncher implements NodeLauncher {
                 BrokerJvm.SEVERAL_ON_ONE_MACHINE,
                 "kafka.Kafka",
                 properties.toAbsolutePath().toString());
+    }
+
+    /** Whether this Kafka is older than version 4. */
+    public boolean knowsZooKeeper() {
+        return libraries.knowsZooKeeper();
+    }
+
+    /** As {@link #brokerCommand}, but Kafka 4 logs at level INFO. Without a logging configuration it logs errors only. */
+    public List<String> loggingCommand(Path properties) {
+        List<String> command = new ArrayList<>(brokerCommand(properties));
+        command.add(1, "-Dlog4j2.level=INFO");
+        return command;
     }
 
     /** The command that formats a node's log directories, which has to run before the node's first start. */

@@ -1,0 +1,102 @@
+package io.regent.lab.rehearsal;
+
+import io.regent.cli.common.CleanUp;
+import io.regent.cli.common.CommandFailure;
+import io.regent.cli.common.Processes;
+import io.regent.cli.common.Units;
+import io.regent.cli.node.NodeLog;
+import io.regent.lab.node.KRaftLauncher;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/** The processes of Kafka's nodes in a rehearsal. They end with {@link #close}, or with this JVM. One thread. */
+final class KafkaNodes implements AutoCloseable {
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
+    private static final int CONNECT_TIMEOUT_MS = 2_000;
+
+    private final KRaftLauncher launcher;
+    private final Map<CopiedNode, Process> processes = new LinkedHashMap<>();
+    private final CleanUp cleanUp = new CleanUp("kill-kafka", this::kill);
+
+    KafkaNodes(KRaftLauncher launcher) {
+        this.launcher = launcher;
+    }
+
+    /**
+     * Starts the nodes, and waits until all of them listen. For a broker that is the last step of its start.
+     *
+     * @throws CommandFailure with the reason from its log, if a node ends or takes too long
+     */
+    void start(List<CopiedNode> nodes, Duration timeout) {
+        cleanUp.before(() -> nodes.forEach(this::launch));
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        for (CopiedNode node : nodes) {
+            while (!listens(node.clientPort().orElse(node.controllerPort()))) {
+                requireAllAlive();
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    throw failure(node, "is not ready after " + Units.duration(timeout));
+                }
+                LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
+            }
+        }
+    }
+
+    private void launch(CopiedNode node) {
+        try {
+            processes.put(node, Processes.startBound(launcher.loggingCommand(node.newProperties()), node.log()));
+        } catch (IOException e) {
+            throw new CommandFailure("cannot start Kafka's " + node.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void requireAllAlive() {
+        processes.forEach((node, process) -> {
+            if (!process.isAlive()) {
+                throw failure(node, "did not start");
+            }
+        });
+    }
+
+    private static CommandFailure failure(CopiedNode node, String what) {
+        return new CommandFailure("Kafka's " + node.name() + " " + what + ": " + NodeLog.reason(node.log())
+                + " (log, with --keep: " + node.log() + ")");
+    }
+
+    private static boolean listens(int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), CONNECT_TIMEOUT_MS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** A line for each node, with its process id and its log. */
+    List<String> describe() {
+        return processes.keySet().stream()
+                .map(node -> "  " + node.name() + ": pid " + processes.get(node).pid() + ", log " + node.log())
+                .toList();
+    }
+
+    void awaitEnd() {
+        processes.values().forEach(process -> process.onExit().join());
+    }
+
+    /** A controlled shutdown would wait for minutes once the quorum has lost its majority. */
+    private void kill() {
+        processes.values().forEach(Process::destroyForcibly);
+        awaitEnd();
+    }
+
+    @Override
+    public void close() {
+        cleanUp.close();
+    }
+}

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -29,6 +28,8 @@ import org.awaitility.Awaitility;
  * Everything in a cluster that has to outlive a change of its software, as clients see it. Two of them are equal if nothing was
  * lost or changed.
  *
+ * @param clusterId the id that the brokers report
+ * @param replicas the ids and racks of each partition's replicas
  * @param topicIds the ids of these topics
  * @param configs what is set dynamically for these topics, for all brokers and for broker 1
  * @param records each partition's records, with their offsets and timestamps
@@ -37,6 +38,8 @@ import org.awaitility.Awaitility;
  * @param users the SCRAM credentials of each user
  */
 record ClusterContents(
+        String clusterId,
+        Map<TopicPartition, List<String>> replicas,
         Map<String, Uuid> topicIds,
         Map<ConfigResource, Map<String, String>> configs,
         Map<TopicPartition, List<String>> records,
@@ -51,16 +54,19 @@ record ClusterContents(
     private static final ClientQuotaFilter ADDRESSES =
             ClientQuotaFilter.contains(List.of(ClientQuotaFilterComponent.ofEntityType(ClientQuotaEntity.IP)));
 
-    static ClusterContents read(String bootstrap, Set<String> topics, String group) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+    static ClusterContents read(ItCluster cluster, Set<String> topics, String group) throws Exception {
+        try (Admin admin = cluster.admin()) {
             Map<String, TopicDescription> described =
                     admin.describeTopics(topics).allTopicNames().get();
             Map<String, Uuid> ids = new TreeMap<>();
             described.forEach((topic, description) -> ids.put(topic, description.topicId()));
+            Map<TopicPartition, List<String>> replicas = replicas(described);
             return new ClusterContents(
+                    admin.describeCluster().clusterId().get(),
+                    replicas,
                     ids,
                     configs(admin, topics),
-                    records(bootstrap, partitions(described)),
+                    records(cluster, replicas.keySet()),
                     admin.listConsumerGroupOffsets(group)
                             .partitionsToOffsetAndMetadata()
                             .get(),
@@ -78,11 +84,15 @@ record ClusterContents(
         return quotas;
     }
 
-    private static List<TopicPartition> partitions(Map<String, TopicDescription> topics) {
-        return topics.values().stream()
-                .flatMap(topic -> IntStream.range(0, topic.partitions().size())
-                        .mapToObj(number -> new TopicPartition(topic.name(), number)))
-                .toList();
+    private static Map<TopicPartition, List<String>> replicas(Map<String, TopicDescription> topics) {
+        Map<TopicPartition, List<String>> replicas = new HashMap<>();
+        topics.forEach((name, topic) -> topic.partitions()
+                .forEach(partition -> replicas.put(
+                        new TopicPartition(name, partition.partition()),
+                        partition.replicas().stream()
+                                .map(node -> node.id() + " in " + node.rack())
+                                .toList())));
+        return replicas;
     }
 
     private static Map<ConfigResource, Map<String, String>> configs(Admin admin, Set<String> topics) throws Exception {
@@ -102,10 +112,10 @@ record ClusterContents(
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    private static Map<TopicPartition, List<String>> records(String bootstrap, List<TopicPartition> partitions) {
+    private static Map<TopicPartition, List<String>> records(ItCluster cluster, Set<TopicPartition> partitions) {
         Map<TopicPartition, List<String>> records = new HashMap<>();
         try (var consumer = new KafkaConsumer<>(
-                Map.<String, Object>of("bootstrap.servers", bootstrap),
+                Map.<String, Object>copyOf(cluster.clientSettings()),
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.assign(partitions);

@@ -350,6 +350,20 @@ final class ItCluster implements AutoCloseable {
         return cluster.brokers().contains(node) && cluster.stateOf(node) == ProcessState.GONE;
     }
 
+    /** The ids of the producers that have written to partition 0 of a topic. */
+    Set<Long> producersOf(String topic) throws Exception {
+        Set<Long> ids = new HashSet<>();
+        try (Admin admin = admin()) {
+            TopicPartition partition = new TopicPartition(topic, 0);
+            admin.describeProducers(List.of(partition))
+                    .partitionResult(partition)
+                    .get()
+                    .activeProducers()
+                    .forEach(producer -> ids.add(producer.producerId()));
+        }
+        return ids;
+    }
+
     /** The epoch of a registered broker. */
     long brokerEpochOf(int broker) throws Exception {
         try (ZooKeeperView view = zooKeeper()) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * Apache Kafka's own migration of a cluster from ZooKeeper to KRaft (KIP-866), by the steps of docs/guide/leaving.md and with one KRaft
+ * Apache Kafka's own migration of a cluster from ZooKeeper to KRaft (KIP-866), by the steps of docs/guide/kraft-migration.md and with one KRaft
  * controller.
  *
  * <p>One thread. {@link #close} kills the controller.
@@ -48,7 +48,7 @@ final class KRaftMigration implements AutoCloseable {
 
     /** Formats the controller's log directory for the cluster, and starts it. */
     void startController() throws Exception {
-        PropertiesChange.ofStep(3).apply(properties, own);
+        PropertiesChange.ofStep(2).apply(properties, own);
         KRaftLauncher kafka = new KRaftLauncher(PeerProcess.libraries("kafka-3.9"));
         PeerProcess.run(kafka.formatCommand(properties, clusterId()), "").succeeded();
         run();
@@ -74,22 +74,22 @@ final class KRaftMigration implements AutoCloseable {
 
     /** Changes the properties of a broker that does not run so that it also registers with the KRaft controller. */
     void enterMigrationMode(int broker) throws IOException {
-        change(broker, PropertiesChange.ofStep(4));
+        change(broker, PropertiesChange.ofStep(3));
     }
 
     /** Undoes {@link #enterMigrationMode}. */
     void leaveMigrationMode(int broker) throws IOException {
-        change(broker, PropertiesChange.ofStep(4).undone());
+        change(broker, PropertiesChange.ofStep(3).undone());
     }
 
     /** Changes the properties of a broker that does not run to those of a KRaft broker, which knows nothing of ZooKeeper. */
     void enterKRaftMode(int broker) throws IOException {
-        change(broker, PropertiesChange.ofStep(5));
+        change(broker, PropertiesChange.ofStep(4));
     }
 
     /** Undoes {@link #enterKRaftMode}. */
     void leaveKRaftMode(int broker) throws IOException {
-        change(broker, PropertiesChange.ofStep(5).undone());
+        change(broker, PropertiesChange.ofStep(4).undone());
     }
 
     private void change(int broker, PropertiesChange change) throws IOException {
@@ -102,7 +102,7 @@ final class KRaftMigration implements AutoCloseable {
     /** Restarts the controller without migration: from now on it leaves ZooKeeper alone. */
     void finish() throws Exception {
         stopController();
-        PropertiesChange.ofStep(6).apply(properties, own);
+        PropertiesChange.ofStep(5).apply(properties, own);
         run();
     }
 

@@ -7,22 +7,11 @@ import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.ZooKeeperView;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Regent's nodes are replaced by Apache Kafka 3.9, which then migrates to KRaft, step by step as docs/guide/leaving.md says. */
+/** Regent's nodes are replaced by Apache Kafka 3.9, which then migrates to KRaft, step by step as docs/guide/kraft-migration.md says. */
 @Tag("thorough")
 class LeaveForKRaftIT {
 
@@ -70,18 +59,20 @@ class LeaveForKRaftIT {
         regentController.start();
         cluster.create(new NewTopic(LIVE, 4, (short) 2));
         fill();
-        ClusterContents before = ClusterContents.read(cluster.bootstrap(), Set.of(OLD), GROUP);
+        ClusterContents before = ClusterContents.read(cluster, Set.of(OLD), GROUP);
         try (AckedLoad load = AckedLoad.inLargeBursts(cluster, LIVE)) {
             load.awaitMore(100);
 
             regentController.stop();
             assertThat(regentController.awaitOtherController()).isIn(BROKERS);
-            restartEach(broker -> launcher.kafka("kafka-3.9", broker));
-            assertThat(znodesUnder("/regent")).as("what Regent leaves").isEmpty();
 
             migration.startController();
-            restartEach(migration::enterMigrationMode);
+            restartEach(broker -> {
+                launcher.kafka("kafka-3.9", broker);
+                migration.enterMigrationMode(broker);
+            });
             migration.awaitLogged(MIGRATED);
+            assertThat(znodesUnder("/regent")).as("what Regent leaves").isEmpty();
             assertThat(cluster.controller().brokerId()).isEqualTo(KRaftMigration.CONTROLLER);
             load.awaitMore(100);
 
@@ -94,13 +85,12 @@ class LeaveForKRaftIT {
             load.stopAndVerify();
             assertThat(load.failures()).isZero();
         }
-        assertThat(ClusterContents.read(cluster.bootstrap(), Set.of(OLD), GROUP))
-                .isEqualTo(before);
-        assertThat(producersOf(NEW))
+        assertThat(ClusterContents.read(cluster, Set.of(OLD), GROUP)).isEqualTo(before);
+        assertThat(cluster.producersOf(NEW))
                 .as("producer ids that were used before")
                 .isNotEmpty()
-                .doesNotContainAnyElementsOf(producersOf(OLD))
-                .doesNotContainAnyElementsOf(producersOf(LIVE));
+                .doesNotContainAnyElementsOf(cluster.producersOf(OLD))
+                .doesNotContainAnyElementsOf(cluster.producersOf(LIVE));
     }
 
     @Test
@@ -129,7 +119,7 @@ class LeaveForKRaftIT {
         restart(kafka, migration::enterKRaftMode);
         cluster.create(ItCluster.placed(NEW, List.of(List.of(kafka))));
         write(NEW);
-        ClusterContents inKRaft = ClusterContents.read(cluster.bootstrap(), Set.of(OLD, NEW), GROUP);
+        ClusterContents inKRaft = ClusterContents.read(cluster, Set.of(OLD, NEW), GROUP);
 
         restart(kafka, migration::leaveKRaftMode);
         migration.giveUp();
@@ -139,8 +129,7 @@ class LeaveForKRaftIT {
         restart(kafka, migration::leaveMigrationMode);
         cluster.startBroker(forgotten);
         cluster.awaitServing(kafka, forgotten);
-        assertThat(ClusterContents.read(cluster.bootstrap(), Set.of(OLD, NEW), GROUP))
-                .isEqualTo(inKRaft);
+        assertThat(ClusterContents.read(cluster, Set.of(OLD, NEW), GROUP)).isEqualTo(inKRaft);
     }
 
     /** A broker that is stopped before it knows of the new controller waits five minutes for the KRaft controller. */
@@ -186,19 +175,6 @@ class LeaveForKRaftIT {
         }
     }
 
-    private Set<Long> producersOf(String topic) throws Exception {
-        Set<Long> ids = new HashSet<>();
-        try (Admin admin = cluster.admin()) {
-            TopicPartition partition = new TopicPartition(topic, 0);
-            admin.describeProducers(List.of(partition))
-                    .partitionResult(partition)
-                    .get()
-                    .activeProducers()
-                    .forEach(producer -> ids.add(producer.producerId()));
-        }
-        return ids;
-    }
-
     private List<String> znodesUnder(String parent) throws Exception {
         List<String> found = new ArrayList<>();
         try (ZooKeeperView zooKeeper = cluster.zooKeeper()) {
@@ -214,52 +190,8 @@ class LeaveForKRaftIT {
         cluster.create(new NewTopic(OLD, 2, (short) 2)
                 .configs(Map.of("retention.ms", "-1", "cleanup.policy", "delete", "max.message.bytes", "54321")));
         write(OLD);
-        try (Admin admin = cluster.admin()) {
-            admin.alterConsumerGroupOffsets(
-                            GROUP,
-                            Map.of(
-                                    new TopicPartition(OLD, 0), new OffsetAndMetadata(17, "after lunch"),
-                                    new TopicPartition(OLD, 1), new OffsetAndMetadata(4)))
-                    .all()
-                    .get();
-            admin.alterClientQuotas(List.of(
-                            quota("producer_byte_rate", Map.of(ClientQuotaEntity.USER, "CN=till, O=shop")),
-                            quota("consumer_byte_rate", Map.of(ClientQuotaEntity.CLIENT_ID, "report")),
-                            quota(
-                                    "request_percentage",
-                                    Map.of(ClientQuotaEntity.USER, "nightly", ClientQuotaEntity.CLIENT_ID, "report")),
-                            quota("connection_creation_rate", Map.of(ClientQuotaEntity.IP, "192.0.2.1"))))
-                    .all()
-                    .get();
-            admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
-                            "alice", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 5000), "secret")))
-                    .all()
-                    .get();
-            admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.BROKER, ""), set("log.cleaner.threads", "2"),
-                            new ConfigResource(ConfigResource.Type.BROKER, "1"), set("background.threads", "11")))
-                    .all()
-                    .get();
-        }
+        SampleSettings.store(cluster, OLD, GROUP);
         // Any node may be the one that describes the configuration of all brokers.
-        BROKERS.forEach(broker -> awaitApplied(broker, "log.cleaner.threads", "2"));
-        awaitApplied(ControllerNode.ID, "log.cleaner.threads", "2");
-        awaitApplied(1, "background.threads", "11");
-    }
-
-    private void awaitApplied(int broker, String key, String value) {
-        cluster.awaitConfig(
-                ConfigResource.Type.BROKER,
-                Integer.toString(broker),
-                config -> value.equals(config.get(key).value()));
-    }
-
-    private static ClientQuotaAlteration quota(String key, Map<String, String> entity) {
-        return new ClientQuotaAlteration(
-                new ClientQuotaEntity(entity), List.of(new ClientQuotaAlteration.Op(key, 7000.0)));
-    }
-
-    private static List<AlterConfigOp> set(String key, String value) {
-        return List.of(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
+        SampleSettings.awaitDefaults(cluster, ControllerNode.ID);
     }
 }

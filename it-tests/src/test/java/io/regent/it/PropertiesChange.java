@@ -13,7 +13,7 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 
 /**
- * A change of a properties file that a step of docs/guide/leaving.md tells the reader to make. So the test makes the change that is
+ * A change of a properties file that a step of docs/guide/kraft-migration.md tells the reader to make. So the test makes the change that is
  * documented.
  *
  * @param added lines of the page with {@code +} or no sign before the key
@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
  */
 record PropertiesChange(Map<String, String> added, Map<String, String> removed) {
 
-    private static final Path PAGE = Path.of(System.getProperty("regent.home", ".."), "docs", "guide", "leaving.md");
+    private static final Path PAGE =
+            Path.of(System.getProperty("regent.home", ".."), "docs", "guide", "kraft-migration.md");
     private static final Pattern LINE = Pattern.compile("(?m)^ {4}([+-]?)([a-z.]+)=(.*)$");
 
     /** The change in the section with this number. */

@@ -58,6 +58,11 @@ final class AckedLoad implements AutoCloseable {
         return new AckedLoad(cluster.clientSettings(), topic, LARGE_BURST);
     }
 
+    /** A load in large bursts that outlasts a stop of all brokers. */
+    static AckedLoad throughAnOutage(ItCluster cluster, String topic) {
+        return new AckedLoad(Settings.merged(cluster.clientSettings(), Settings.THROUGH_AN_OUTAGE), topic, LARGE_BURST);
+    }
+
     private AckedLoad(Map<String, String> clientSettings, String topic, int burst) {
         this.burst = burst;
         this.clientSettings = Map.copyOf(clientSettings);

@@ -115,6 +115,28 @@ record ClusterSecurity(
                         "kerberos.removeRealmFromPrincipal=true"));
     }
 
+    /** All keys of brokers that also have an authorizer, and a listener for {@link SecuredUsers}. */
+    Map<String, String> settingsWithUsers(Certificates certificates) throws IOException {
+        return merged(
+                certificates.identity(PRINCIPAL),
+                Map.of(
+                        "listener.security.protocol.map", "BROKERS:" + protocol + ",USERS:SASL_SSL",
+                        "inter.broker.listener.name", "BROKERS",
+                        "listener.name.users.sasl.enabled.mechanisms", SecuredUsers.MECHANISM,
+                        "listener.name.users.scram-sha-256.sasl.jaas.config", Settings.SCRAM_MODULE + ";",
+                        "authorizer.class.name", "kafka.security.authorizer.AclAuthorizer",
+                        "super.users", "User:" + PRINCIPAL,
+                        "zookeeper.set.acl", "true",
+                        "delegation.token.secret.key", "secret-of-the-tokens",
+                        "password.encoder.secret", "secret-of-the-encoder"),
+                brokers);
+    }
+
+    /** The line with the listeners of such a broker. */
+    static String listeners(int ofBrokers, int ofUsers) {
+        return "listeners=BROKERS://127.0.0.1:" + ofBrokers + ",USERS://127.0.0.1:" + ofUsers;
+    }
+
     /** Returns the option of a JVM that names the file. */
     private static String jaasFile(Path directory, String broker, String zooKeeperClient, String zooKeeper)
             throws IOException {

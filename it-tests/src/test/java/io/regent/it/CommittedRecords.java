@@ -17,14 +17,19 @@ final class CommittedRecords {
 
     /** The values of a topic's records, in the order of each partition. Waits until all of its transactions have ended. */
     static List<String> of(String bootstrap, String topic) {
+        return of(Map.of("bootstrap.servers", bootstrap), topic);
+    }
+
+    /** The same, for a client with these settings. */
+    static List<String> of(Map<String, String> client, String topic) {
         List<String> values = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = consumer(bootstrap, IsolationLevel.READ_COMMITTED)) {
+        try (KafkaConsumer<String, String> consumer = consumer(client, IsolationLevel.READ_COMMITTED)) {
             List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
                     .map(partition -> new TopicPartition(topic, partition.partition()))
                     .toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = logEnds(bootstrap, partitions);
+            Map<TopicPartition, Long> ends = logEnds(client, partitions);
             Awaitility.await("every transaction of " + topic + " is committed or aborted, and read")
                     .atMost(ItCluster.TIMEOUT)
                     .until(() -> {
@@ -37,18 +42,19 @@ final class CommittedRecords {
 
     /** Where the logs end, whether or not what stands there is committed. */
     static Map<TopicPartition, Long> logEnds(String bootstrap, List<TopicPartition> partitions) {
-        try (KafkaConsumer<String, String> consumer = consumer(bootstrap, IsolationLevel.READ_UNCOMMITTED)) {
+        return logEnds(Map.of("bootstrap.servers", bootstrap), partitions);
+    }
+
+    private static Map<TopicPartition, Long> logEnds(Map<String, String> client, List<TopicPartition> partitions) {
+        try (KafkaConsumer<String, String> consumer = consumer(client, IsolationLevel.READ_UNCOMMITTED)) {
             return consumer.endOffsets(partitions);
         }
     }
 
-    private static KafkaConsumer<String, String> consumer(String bootstrap, IsolationLevel isolation) {
+    private static KafkaConsumer<String, String> consumer(Map<String, String> client, IsolationLevel isolation) {
         return new KafkaConsumer<>(
-                Map.of(
-                        ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                        bootstrap,
-                        ConsumerConfig.ISOLATION_LEVEL_CONFIG,
-                        isolation.toString()),
+                Map.<String, Object>copyOf(
+                        Settings.merged(client, Map.of(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation.toString()))),
                 new StringDeserializer(),
                 new StringDeserializer());
     }

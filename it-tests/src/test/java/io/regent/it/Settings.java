@@ -13,6 +13,17 @@ final class Settings {
     static final String SCRAM_MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     static final String PLAIN_MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
+    /** With these timeouts, clients wait for a stopped cluster as long as a test may take. */
+    static final Map<String, String> THROUGH_AN_OUTAGE = Map.of(
+            "delivery.timeout.ms",
+            "900000",
+            "max.block.ms",
+            "900000",
+            "transaction.timeout.ms",
+            "900000",
+            "default.api.timeout.ms",
+            "900000");
+
     private Settings() {}
 
     /** Later maps override earlier ones. */

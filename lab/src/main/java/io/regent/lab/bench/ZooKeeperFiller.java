@@ -27,7 +27,9 @@ import org.apache.zookeeper.Op;
  *
  * <p>One thread.
  */
-final class ZooKeeperFiller {
+public final class ZooKeeperFiller {
+    public static final String CLUSTER_ID = "regent-benchmark-0000w";
+
     /**
      * ZooKeeper accepts requests of up to 1 MB ({@code jute.maxbuffer}); the create of a partition state takes about 250 bytes.
      */
@@ -44,22 +46,22 @@ final class ZooKeeperFiller {
     private List<Op> batch = new ArrayList<>();
     private int batchBytes;
 
-    ZooKeeperFiller(Catalog catalog, CuratorFramework client) {
+    public ZooKeeperFiller(Catalog catalog, CuratorFramework client) {
         this.catalog = catalog;
         this.client = client;
         this.calls = new InFlight(client, WINDOW);
     }
 
     /** Creates the znodes of a cluster without topics. */
-    void createCluster() {
+    public void createCluster() {
         PersistentZnodes.PATHS.forEach(path -> createIfAbsent(path, NO_DATA));
-        createIfAbsent(ClusterIdZnode.PATH, ClusterIdZnode.encode("regent-benchmark-0000w"));
+        createIfAbsent(ClusterIdZnode.PATH, ClusterIdZnode.encode(CLUSTER_ID));
         createIfAbsent(
                 FeatureZnode.PATH, FeatureZnode.encode(FinalizedFeatures.none(FinalizedFeatures.CURRENT_FORMAT, true)));
     }
 
     /** Creates the znodes of all topics of the catalog. */
-    void createTopics() {
+    public void createTopics() {
         for (Catalog.Topic topic : catalog.topics()) {
             fill(topic);
         }

@@ -5,6 +5,7 @@ import io.regent.cli.common.CommandFailure;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -18,30 +19,30 @@ import org.apache.kafka.common.utils.Utils;
 final class DurableFiles {
     private DurableFiles() {}
 
-    /**
-     * Replaces a file. A new one is readable only for its owner.
-     *
-     * @param model a file whose owner gets what root writes, since Kafka seldom runs as root
-     */
+    /** Replaces a file by one that only the current user can read. */
+    static void write(Path file, byte[] content) throws IOException {
+        finish(PrivateFiles.create(begin(file)), content, file);
+    }
+
+    /** Likewise, but what root writes goes to the owner of the model, since Kafka seldom runs as root. */
     static void write(Path file, byte[] content, Path model) throws IOException {
-        write(file, content, model, false);
+        Path next = PrivateFiles.create(begin(file));
+        handOver(next, model);
+        finish(next, content, file);
     }
 
     /** Replaces a file that holds no secret, and keeps its owner and permissions. */
     static void rewrite(Path file, byte[] content) throws IOException {
-        write(file, content, file, true);
+        finish(Files.copy(file, begin(file), StandardCopyOption.COPY_ATTRIBUTES), content, file);
     }
 
-    private static void write(Path file, byte[] content, Path model, boolean keepsPermissions) throws IOException {
-        Path next = unfinished(file);
-        Files.deleteIfExists(next);
-        if (keepsPermissions) {
-            Files.copy(file, next, StandardCopyOption.COPY_ATTRIBUTES);
-        } else {
-            PrivateFiles.create(next);
-        }
-        Files.write(next, content, StandardOpenOption.TRUNCATE_EXISTING);
-        handOver(next, model);
+    private static Path begin(Path file) throws IOException {
+        Files.deleteIfExists(unfinished(file));
+        return unfinished(file);
+    }
+
+    private static void finish(Path next, byte[] content, Path file) throws IOException {
+        Files.write(next, content, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS);
         Utils.flushFileIfExists(next);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         Utils.flushDir(parent(file));
@@ -56,7 +57,7 @@ final class DurableFiles {
     }
 
     private static void handOver(Path created, Path model) throws IOException {
-        if (Files.exists(model) && Files.getOwner(created).getName().equals("root")) {
+        if (Files.getOwner(created).getName().equals("root")) {
             Files.setOwner(created, Files.getOwner(model));
         }
     }

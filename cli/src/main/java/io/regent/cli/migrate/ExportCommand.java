@@ -62,7 +62,7 @@ final class ExportCommand extends StepCommand {
                 .orElseGet(() -> UUID.randomUUID().toString());
         Export export = Export.of(
                 cluster, records, new Quorum(voters, Quorum.listenerBeside(listenerNames(old, records)), password));
-        DurableFiles.write(target, export.encode(), target);
+        DurableFiles.write(target, export.encode());
         report.count(export.snapshot());
         return report.print(
                 output,

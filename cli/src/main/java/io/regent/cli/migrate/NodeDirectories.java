@@ -141,7 +141,7 @@ final class NodeDirectories {
 
     List<Step> applySteps(Export export, Path output, byte[] properties) throws IOException {
         Path snapshot = metadataLog.resolve(Snapshot.fileName(export.header().zxid()));
-        Path owned = nearestExisting(node.directories().getFirst().resolve(IDENTITY));
+        Path owned = node.isBroker() ? node.logDirs().getFirst().resolve(IDENTITY) : node.metadataDir();
         List<Step> steps = new ArrayList<>();
         steps.add(() -> DurableFiles.createDirectory(node.metadataDir(), owned));
         for (Path directory : node.directories()) {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,7 +70,8 @@ final class ApplyCommand extends StepCommand {
             }
             byte[] properties = properties(old, node, export.header(), report);
             directories.checkReady(export, target, properties);
-            LogChecks.run(node, export.snapshot(), output, report);
+            Map<TopicPartition, Path> logs = LogChecks.run(node, export.snapshot(), output, report);
+            new RetentionCheck(old, chosen, node, export.snapshot()).run(logs, report);
             checkCurrent(old, export.header(), output, report);
             if (report.hasErrors()) {
                 return report.refuse(output);

@@ -3,9 +3,11 @@ package io.regent.cli.migrate;
 import io.regent.cli.operations.Output;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,7 +42,8 @@ final class CheckCommand extends StepCommand {
             NodeDirectories directories = new NodeDirectories(broker, report);
             directories.checkOwn();
             directories.checkContent(cluster.id());
-            LogChecks.run(broker, records.snapshot(), output, report);
+            Map<TopicPartition, Path> logs = LogChecks.run(broker, records.snapshot(), output, report);
+            new RetentionCheck(old, chosen, broker, records.snapshot()).run(logs, report);
         } else {
             report.add(Problem.NOT_CHECKED, "the logs, since " + broker.logDirs() + " is not on this host");
         }

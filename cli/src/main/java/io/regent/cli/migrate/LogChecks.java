@@ -45,7 +45,9 @@ final class LogChecks {
         this.report = report;
     }
 
-    static void run(KRaftNode broker, Snapshot snapshot, Output output, StepReport report) throws IOException {
+    /** Returns the current log of each partition. */
+    static Map<TopicPartition, Path> run(KRaftNode broker, Snapshot snapshot, Output output, StepReport report)
+            throws IOException {
         LogChecks checks = new LogChecks(broker, snapshot, report);
         ProgressLine progress = new ProgressLine(output);
         for (Path directory : broker.logDirs()) {
@@ -62,6 +64,7 @@ final class LogChecks {
                 report.add(Problem.LOG_MISSING, name);
             }
         });
+        return checks.found;
     }
 
     private void check(Path log) {
@@ -104,7 +107,7 @@ final class LogChecks {
         // Brokers may write the id as late as with the first record. Kafka 4 replaces an unused log by an equal one.
         Optional<Uuid> id = topicId(log);
         if (id.isEmpty() && isUsed) {
-            report.add(Problem.LOG_STRAY, log + " (without a topic id)");
+            report.add(Problem.LOG_WITHOUT_ID, log);
         } else if (id.isPresent() && !id.get().equals(partition.topicId())) {
             report.add(Problem.LOG_STRAY, log + " (with another topic id)");
         } else if (lastEpoch(log) > partition.leaderEpoch()) {

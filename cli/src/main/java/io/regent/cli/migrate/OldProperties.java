@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,6 +87,16 @@ record OldProperties(String text, Map<String, String> given, Map<String, String>
             throw new CommandFailure("log.dirs is empty");
         }
         return dirs.stream().map(dir -> dir.toAbsolutePath().normalize()).toList();
+    }
+
+    /** The default retention time of topics; negative if it is unlimited. */
+    Duration retention() {
+        AbstractConfig keys = parsed("log.retention.");
+        return Optional.ofNullable(keys.getLong("log.retention.ms"))
+                .map(Duration::ofMillis)
+                .or(() -> Optional.ofNullable(keys.getInt("log.retention.minutes"))
+                        .map(Duration::ofMinutes))
+                .orElseGet(() -> Duration.ofHours(keys.getInt("log.retention.hours")));
     }
 
     /** Empty if the id was generated, and so is only in the log directories. */

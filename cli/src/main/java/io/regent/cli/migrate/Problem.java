@@ -97,6 +97,16 @@ enum Problem {
             "Move a log away only if it is left from a deleted or moved replica. If it has the current records, as "
                     + "when all replicas have the same wrong id, delete its partition.metadata and restart the old broker with "
                     + "inter.broker.protocol.version 2.8 or newer."),
+    LOG_WITHOUT_ID(
+            Level.ERROR,
+            "These logs have no topic id yet, so Kafka 4 would replace them by empty ones",
+            "Keep the logs. With all brokers running, delete the znode /controller: the next controller makes them "
+                    + "store the ids. Kafka 2.8 does not do that when it creates a log."),
+    LOG_EXPIRED(
+            Level.ERROR,
+            "The broker has kept records of these topics that Kafka 4 would delete at once with these properties",
+            "Give the --override options with which the broker was started. If the records may be deleted, confirm "
+                    + "the retention time with --set log.retention.ms."),
     LOG_MISSING(
             Level.ERROR,
             "This broker is an in-sync replica of these partitions but has no log of them, so Kafka 4 could truncate "

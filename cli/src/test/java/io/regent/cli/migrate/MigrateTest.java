@@ -23,8 +23,12 @@ import io.regent.metadata.znode.PlanZnodes;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -267,7 +271,7 @@ class MigrateTest {
             wrong-host         | b/meta.properties | version=0;broker.id=2
             other-cluster      | b/meta.properties | version=0;broker.id=1;cluster.id=other
             log-missing        | b/orders-0 |
-            log-stray          | b/orders-0/partition.metadata |
+            log-without-id     | b/orders-0/partition.metadata |
             log-stray          | b/orders-0/partition.metadata | version: 0;topic_id: A1Sh-9_ISia_zwGINzRvyQ
             log-stray          | a/gone-0/file | x
             log-moving         | a/orders-0.1a-future/file | x
@@ -331,6 +335,55 @@ class MigrateTest {
         byte[] whole = export().encode();
         Files.write(cluster.path("export"), Arrays.copyOf(whole, whole.length * 2 / 3));
         assertThat(cluster.run(APPLY).exitsWith(1).err()).contains("is damaged");
+    }
+
+    private void age(String file, int days) throws IOException {
+        Files.setLastModifiedTime(
+                cluster.path(file), FileTime.from(Instant.now().minus(Duration.ofDays(days))));
+    }
+
+    @Test
+    void aForgottenRetentionTimeIsRefusedUntilItIsGivenOrConfirmed() throws Exception {
+        age("b/orders-0/00000000000000000000.log", 30);
+        export();
+
+        cluster.refuses("check ~/old", "log-expired");
+        cluster.refuses(APPLY, "log-expired");
+        cluster.refuses(APPLY + " --override log.retention.hours=-1 --override log.retention.minutes=5", "log-expired");
+        for (String remedy : List.of(
+                "--override log.retention.hours=-1",
+                "--override log.retention.ms=" + Long.MAX_VALUE,
+                "--override log.cleanup.policy=compact",
+                "--set log.retention.ms=1")) {
+            cluster.run("check ~/old " + remedy).exitsWith(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "topics/orders,retention.ms,-1",
+        "topics/orders,cleanup.policy,compact",
+        "brokers/<default>,log.retention.ms,-1",
+        "brokers/1,log.cleanup.policy,compact"
+    })
+    void aDynamicSettingExplainsAnOldSegment(String entity, String key, String value) throws Exception {
+        age("b/orders-0/00000000000000000000.log", 30);
+        cluster.config(entity, Map.of(key, value));
+
+        cluster.run("check ~/old").exitsWith(0);
+    }
+
+    @Test
+    void aLongStopOrALaterTimestampExplainsAnOldSegment() throws Exception {
+        age("b/orders-0/00000000000000000000.log", 30);
+        age("b/.kafka_cleanshutdown", 25);
+        cluster.run("check ~/old").exitsWith(0);
+
+        age("b/.kafka_cleanshutdown", 0);
+        Files.write(
+                cluster.path("b/orders-0/00000000000000000000.timeindex"),
+                ByteBuffer.allocate(24).putLong(System.currentTimeMillis()).array());
+        cluster.run("check ~/old").exitsWith(0);
     }
 
     @Test

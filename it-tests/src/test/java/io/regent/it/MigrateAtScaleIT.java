@@ -3,6 +3,7 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.lab.bench.ZooKeeperFiller;
 import io.regent.lab.bench.broker.Catalog;
@@ -33,6 +34,10 @@ class MigrateAtScaleIT {
     private static final int BROKER = 4;
     private static final int CONTROLLER = 3001;
 
+    /** With the 512 MB of a local cluster, ZooKeeper would mostly collect garbage. */
+    private static final List<String> ZOOKEEPER_JVM =
+            List.of("-Xms2g", "-Xmx2g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
     private final Catalog catalog = new Catalog(BROKERS, PARTITIONS);
 
     @TempDir
@@ -47,7 +52,7 @@ class MigrateAtScaleIT {
     @Test
     void exportAndApplyShowProgressAndTakeUnderAMinuteAndKafkasControllerLoadsTheResult() throws Exception {
         catalog.addAll(PARTITIONS, PARTITIONS_PER_TOPIC);
-        cluster = ItCluster.startZooKeeperFor(BROKERS, Map.of(), new MixedLauncher());
+        cluster = ItCluster.startZooKeeperFor(BROKERS, Map.of(), new RegentLauncher(List.of(), ZOOKEEPER_JVM));
         try (ZooKeeperView zooKeeper = cluster.zooKeeper()) {
             ZooKeeperFiller filler = new ZooKeeperFiller(catalog, zooKeeper.curator());
             filler.createCluster();
@@ -69,7 +74,7 @@ class MigrateAtScaleIT {
         String output = command.call().succeeded();
         Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
         System.out.println("Time of " + step + ": " + time.toMillis() + " ms");
-        assertThat(output).as("the progress of " + step).containsPattern("[\\d,]+ of [\\d,]+");
+        assertThat(output).as("the progress of " + step).containsPattern("\\d+ znodes read|log \\d+ of \\d+");
         return time;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.ZooKeeperView;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,32 +85,54 @@ class MigrateIT {
     @Test
     @Tag("thorough")
     void regentMovesToThreeCombinedControllers() throws Exception {
-        moves(ClusterSecurity.passwords(directory, certificates), BROKERS, List.of("classic", "consumer"));
+        startAndFill(ClusterSecurity.passwords(directory, certificates), BROKERS, List.of("classic", "consumer"));
+        assertMoves();
     }
 
     @Test
     @Tag("long")
     void kafka39MovesToThreeDedicatedControllers() throws Exception {
         launcher.kafka("kafka-3.9", 1, 2, 3).kafkasZooKeeper("kafka-3.9");
-        moves(ClusterSecurity.passwords(directory, certificates), List.of(3001, 3002, 3003), List.of("classic"));
+        startAndFill(ClusterSecurity.passwords(directory, certificates), List.of(3001, 3002, 3003), List.of("classic"));
+        assertMoves();
     }
 
     @Test
     @Tag("long")
     void kafka28MovesToOneCombinedController() throws Exception {
         launcher.kafka("kafka-2.8", 1, 2, 3).kafkasZooKeeper("kafka-2.8");
-        moves(ClusterSecurity.mutualTls(certificates), List.of(2), List.of("classic"));
+        ClusterSecurity security = ClusterSecurity.mutualTls(certificates);
+        startAndFill(security, List.of(2), List.of("classic"));
+
+        // Kafka 2.8 stores the topic id of a new log only with the next election. The test follows the remedy.
+        assertThat(migration.check().output()).contains("log-without-id", "delete the znode /controller");
+        try (ZooKeeperView zooKeeper = ZooKeeperView.connect(
+                cluster.local().zooKeeperConnect(),
+                (int) ItCluster.TIMEOUT.toMillis(),
+                ZooKeeperView.security(security.brokers()))) {
+            zooKeeper.client().delete("/controller", -1);
+        }
+        Awaitility.await("a topic id in each log")
+                .atMost(ItCluster.TIMEOUT)
+                .until(() -> migration.check().exitCode() == 0);
+
+        assertMoves();
     }
 
-    private void moves(ClusterSecurity security, List<Integer> controllers, List<String> protocols) throws Exception {
+    private void startAndFill(ClusterSecurity security, List<Integer> controllers, List<String> protocols)
+            throws Exception {
         start(security);
         migration = new OneStop(cluster, directory, security.jvmOptions(), controllers);
         clients = new RunningClients(cluster, protocols);
         fill();
+    }
+
+    private void assertMoves() throws Exception {
         Certificate dynamicCertificate = users.changeKeyStore(3, certificates, directory.resolve("dynamic.jks"));
         ClusterContents contents = ClusterContents.read(cluster, AT_REST, GROUP);
         List<Object> rights = aclsAndTokens();
         List<MemberHost.Event> revocations = clients.revocations();
+        List<String> members = clients.memberIds();
 
         migrate();
 
@@ -120,8 +143,9 @@ class MigrateIT {
         clients.endTransactions();
         clients.awaitProgress();
         assertThat(clients.revocations()).isEqualTo(revocations);
+        assertThat(clients.memberIds()).isNotEmpty().isEqualTo(members);
 
-        recoversFromKills(controllers);
+        recoversFromKills(migration.controllers());
         createsTopicsAndProducersAsBefore();
         clients.stopAndVerifyLoad();
         for (NodeName broker : cluster.local().brokers()) {
@@ -239,9 +263,10 @@ class MigrateIT {
 
         PeerProcess.Result tooLate = migration.undo(1);
         assertThat(tooLate.exitCode()).as(tooLate.output()).isOne();
+        assertThat(tooLate.output()).contains("kafka-started");
     }
 
-    private void recoversFromKills(List<Integer> controllers) throws Exception {
+    private void recoversFromKills(Set<Integer> controllers) throws Exception {
         QuorumInfo first =
                 migration.awaitQuorum("all voters", quorum -> quorum.voters().size() == controllers.size());
         int broker = first.leaderId() == 1 ? 3 : 1;

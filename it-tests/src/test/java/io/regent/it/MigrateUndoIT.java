@@ -107,7 +107,8 @@ class MigrateUndoIT {
                 .flatMap(broker -> cluster.local().files().logDirs(broker).stream())
                 .toList()) {
             try (Stream<Path> paths = Files.walk(logDir)) {
-                for (Path path : paths.toList()) {
+                // A killed process leaves its empty lock file, which the next one reuses.
+                for (Path path : paths.filter(each -> !each.endsWith(".lock")).toList()) {
                     hashes.put(path, Files.isDirectory(path) ? 0 : Arrays.hashCode(Files.readAllBytes(path)));
                 }
             }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -55,6 +56,10 @@ final class OneStop implements AutoCloseable {
         return nodes;
     }
 
+    Set<Integer> controllers() {
+        return controllerPorts.keySet();
+    }
+
     private boolean isBroker(int node) {
         return cluster.local().brokers().contains(NodeName.broker(node));
     }
@@ -89,8 +94,8 @@ final class OneStop implements AutoCloseable {
                 "--export=" + exportFile(),
                 "--output=" + newProperties(node),
                 "--set=initial.broker.registration.timeout.ms=" + START_TIMEOUT.toMillis(),
-                // Retention runs at once instead of after 30 s, so that a test sees what it deletes.
-                "--set=log.initial.task.delay.ms=0");
+                // Retention runs after 1 s instead of after 30 s, so that a test sees what it deletes.
+                "--set=log.initial.task.delay.ms=1000");
     }
 
     PeerProcess.Result apply(int node) throws Exception {

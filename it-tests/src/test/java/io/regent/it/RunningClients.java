@@ -76,10 +76,23 @@ final class RunningClients implements AutoCloseable {
         protocols.forEach(group -> members.awaitOwning(group, PARTITIONS / 2, "a", "b"));
     }
 
+    /** The member ids of all groups. A classic member that the coordinator has forgotten gets a new one. */
+    List<String> memberIds() throws Exception {
+        try (Admin admin = cluster.admin()) {
+            return admin.describeConsumerGroups(protocols).all().get().values().stream()
+                    .flatMap(group -> group.members().stream())
+                    .map(member -> member.consumerId())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /**
+     * Those of the consumer protocol only. A classic member of Kafka 4 discards its metadata when no broker responds (KIP-899), and may then
+     * start a rebalance itself.
+     */
     List<MemberHost.Event> revocations() {
-        return protocols.stream()
-                .flatMap(group -> members.revocations(group).stream())
-                .toList();
+        return members.revocations("consumer");
     }
 
     /** Aborts one transaction, and leaves two open. */

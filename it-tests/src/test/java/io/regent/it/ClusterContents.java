@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Sanitizer;
 import org.awaitility.Awaitility;
 
 /**
@@ -45,7 +47,7 @@ record ClusterContents(
         Map<TopicPartition, List<String>> records,
         Map<TopicPartition, OffsetAndMetadata> committed,
         Map<ClientQuotaEntity, Map<String, Double>> quotas,
-        Map<String, UserScramCredentialsDescription> users) {
+        Map<String, List<ScramCredentialInfo>> users) {
 
     /** What is set for all brokers, and for the first one. */
     private static final List<ConfigResource> BROKERS = List.of(
@@ -71,8 +73,15 @@ record ClusterContents(
                             .partitionsToOffsetAndMetadata()
                             .get(),
                     quotas(admin),
-                    admin.describeUserScramCredentials().all().get());
+                    users(admin));
         }
+    }
+
+    /** Kafka 2.8 lists the users by the percent-encoded names of their znodes. */
+    private static Map<String, List<ScramCredentialInfo>> users(Admin admin) throws Exception {
+        return admin.describeUserScramCredentials().all().get().values().stream()
+                .collect(Collectors.toMap(
+                        user -> Sanitizer.desanitize(user.name()), UserScramCredentialsDescription::credentialInfos));
     }
 
     /** A broker in ZooKeeper mode lists the quotas of addresses only when asked for them. */

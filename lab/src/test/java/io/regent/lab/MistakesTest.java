@@ -47,7 +47,7 @@ class MistakesTest {
             cluster stop                      | regent cluster: there is no command stop; did you mean down or kill?
             cluster drill                     | did you mean regent drill?
             cluster log                       | did you mean logs?
-            cluster frobnicate                | choose up, status, kill, start, restart, logs or down
+            cluster frobnicate                | choose up, status, kill, start, restart, logs, down or migrate
             compare failvoer                  | did you mean failover?
             help clsuter                      | did you mean cluster?
             drill day.drill                   | unexpected argument day.drill; did you mean --plan day.drill?

@@ -19,9 +19,14 @@
   <!-- Dependencies point up this list only. -->
   <modules>
     <module>test-support</module>
+    <module>common</module>
     <module>metadata-model</module>
+    <module>zk-client</module>
     <module>zk-controller</module>
+    <module>log</module>
     <module>kafka4</module>
+    <module>coordinators</module>
+    <module>local-setup</module>
     <module>broker</module>
     <module>testkit</module>
     <module>view</module>
@@ -138,6 +143,43 @@
       <dependency>
         <groupId>io.regent</groupId>
         <artifactId>kafka4</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>zk-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>zk-client</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>log</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>coordinators</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>local-setup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

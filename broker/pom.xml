@@ -17,7 +17,7 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>kafka4</artifactId>
+      <artifactId>coordinators</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -50,18 +50,6 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>at.yawk.lz4</groupId>
-      <artifactId>lz4-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.xerial.snappy</groupId>
-      <artifactId>snappy-java</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -147,6 +135,17 @@
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>log</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>local-setup</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -20,6 +20,10 @@
       <artifactId>view</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>local-setup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

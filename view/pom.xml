@@ -46,6 +46,11 @@
       <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>local-setup</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>zk-controller</artifactId>
   <name>Regent :: zk-controller</name>
-  <description>The controller, and access to ZooKeeper</description>
+  <description>The controller</description>
 
   <properties>
     <!-- Most of its tests wait for sessions and heartbeats. -->
@@ -21,12 +21,8 @@
       <artifactId>metadata-model</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-framework</artifactId>
+      <groupId>io.regent</groupId>
+      <artifactId>zk-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -89,6 +85,12 @@
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>zk-client</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -2,14 +2,11 @@ package io.regent.broker;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.regent.broker.config.ConfigChecks;
-import io.regent.broker.config.ConfigWarnings;
 import io.regent.broker.config.GroupKeyChecks;
 import io.regent.broker.config.GroupKeys;
 import io.regent.broker.config.ListenerKey;
-import io.regent.broker.config.LogDirList;
 import io.regent.broker.config.PropertiesFile;
-import io.regent.broker.config.SecurityChecks;
+import io.regent.broker.log.directory.LogDirList;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -113,7 +110,7 @@ public final class BrokerConfig extends AbstractConfig {
      * but not if that could weaken a listener's security.
      */
     private static BrokerConfig parseWithoutInvalidListenerValues(Map<String, String> properties) {
-        Map<String, String> invalid = ListenerKey.invalidValues(properties);
+        Map<String, String> invalid = ListenerKey.invalidValues(properties, definitions());
         BrokerConfig config = parse(Maps.filterKeys(properties, key -> !invalid.containsKey(key)));
         Map<String, String> kept = new HashMap<>();
         invalid.forEach((key, why) -> {
@@ -151,7 +148,7 @@ public final class BrokerConfig extends AbstractConfig {
     }
 
     /** This configuration with the id under both of its keys, as Kafka shows it to clients and plug-ins. */
-    BrokerConfig withBothIds() {
+    public BrokerConfig withBothIds() {
         if (getInt(ServerConfigs.BROKER_ID_CONFIG).equals(getInt(KRaftConfigs.NODE_ID_CONFIG))) {
             return this;
         }

@@ -1,9 +1,10 @@
 package io.regent.broker;
 
+import io.regent.broker.lifecycle.RunningNode;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataSnapshot;
-import io.regent.controller.threads.EssentialThreads;
+import io.regent.common.EssentialThreads;
 import io.regent.metadata.Endpoint;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class BrokerServer {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final BrokerConfig config;
-    private final BrokerAssembly.Running running;
+    private final RunningNode running;
     private final ShutdownStack parts;
     private final EssentialThreads threads;
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -47,8 +48,7 @@ public final class BrokerServer {
     /** Null while there is none, so that setting it needs no memory. */
     private volatile String failure;
 
-    private BrokerServer(
-            BrokerConfig config, BrokerAssembly.Running running, ShutdownStack parts, EssentialThreads threads) {
+    private BrokerServer(BrokerConfig config, RunningNode running, ShutdownStack parts, EssentialThreads threads) {
         this.config = config;
         this.running = running;
         this.parts = parts;
@@ -106,9 +106,9 @@ public final class BrokerServer {
             BrokerConfig config, EssentialThreads threads, CompletableFuture<String> cannotContinue) {
         ShutdownStack parts = new ShutdownStack();
         try {
-            BrokerAssembly assembly = new BrokerAssembly(config, parts, cannotContinue::complete);
-            CompletableFuture<BrokerAssembly.Running> running = new CompletableFuture<>();
-            threads.runInside(() -> running.complete(assembly.start()));
+            NodeStarter starter = NodeStarter.find();
+            CompletableFuture<RunningNode> running = new CompletableFuture<>();
+            threads.runInside(() -> running.complete(starter.start(config, parts, cannotContinue::complete)));
             if (cannotContinue.isDone()) {
                 throw new StartupException(cannotContinue.join());
             }
@@ -145,7 +145,7 @@ public final class BrokerServer {
 
     /** The id of the active controller, as {@code /controller} has it; empty while there is none. */
     public OptionalInt controllerId() {
-        return running.controller().controllerId();
+        return running.controllerId().get();
     }
 
     /** The ids of all live brokers, as the controller last announced them. */
@@ -177,7 +177,7 @@ public final class BrokerServer {
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(0);
         topics.forEach(topic -> request.topics().add(topic.duplicate()));
         return running.toController()
-                .send(new CreateTopicsRequest.Builder(request), timeout.toMillis())
+                .apply(new CreateTopicsRequest.Builder(request), timeout.toMillis())
                 .thenApply(response -> List.copyOf(
                         ((CreateTopicsResponse) response.responseBody()).data().topics()));
     }
@@ -203,10 +203,10 @@ public final class BrokerServer {
         try {
             running.faults().resume();
             if (controlled) {
-                running.metrics().become(BrokerState.PENDING_CONTROLLED_SHUTDOWN);
+                running.state().accept(BrokerState.PENDING_CONTROLLED_SHUTDOWN);
                 running.controlledShutdown().run();
             }
-            running.metrics().become(BrokerState.SHUTTING_DOWN);
+            running.state().accept(BrokerState.SHUTTING_DOWN);
             closeParts();
             LOG.info("{} has shut down", title());
         } finally {
@@ -264,7 +264,7 @@ public final class BrokerServer {
         }
         failure = reason;
         try {
-            running.metrics().become(BrokerState.SHUTTING_DOWN);
+            running.state().accept(BrokerState.SHUTTING_DOWN);
             Thread closing = Thread.ofPlatform().daemon().name("broker-close").start(this::closeParts);
             LOG.error("{} is stopping because of a fatal error: {}", title(), reason);
             if (!closing.join(CLOSE_TIMEOUT)) {

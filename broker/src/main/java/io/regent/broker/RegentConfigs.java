@@ -2,8 +2,8 @@ package io.regent.broker;
 
 import com.google.common.net.HostAndPort;
 import io.regent.controller.ControllerSettings;
-import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.PlanHead;
+import io.regent.zk.client.ZkSecurity;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -277,7 +277,7 @@ public final class RegentConfigs {
      * @throws ConfigException if an entry lacks its name or password. A blank value is an error too, since it is usually a
      *     variable that was not set
      */
-    static List<Password> adminUsers(Password value) {
+    public static List<Password> adminUsers(Password value) {
         List<Password> users = new ArrayList<>();
         for (String entry : value == null ? new String[0] : value.value().split(",", -1)) {
             String user = entry.strip();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
-import io.regent.broker.cluster.AdvertisedAddressCheck;
+import io.regent.broker.cluster.registration.AdvertisedAddressCheck;
 import io.regent.testing.TestPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;

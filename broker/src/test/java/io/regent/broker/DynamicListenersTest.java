@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.regent.broker.security.TestCertificates;
-import io.regent.broker.security.local.LocalAuthority;
-import io.regent.broker.security.local.LocalAuthority.Identity;
-import io.regent.broker.security.local.LocalAuthority.Validity;
+import io.regent.local.LocalAuthority;
+import io.regent.local.LocalAuthority.Identity;
+import io.regent.local.LocalAuthority.Validity;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.testing.TestPorts;

@@ -9,7 +9,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.net.HostAndPort;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
-import io.regent.broker.cluster.ClusterFeatureGate;
+import io.regent.broker.cluster.feature.ClusterFeatureGate;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.Feature;

@@ -3,8 +3,6 @@ package io.regent.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.zk.client.Curators;
-import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.HealingReport.DeadBroker;
@@ -13,6 +11,8 @@ import io.regent.metadata.PlanHead;
 import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.metadata.znode.HealingZnode;
 import io.regent.metadata.znode.PlanZnodes;
+import io.regent.zk.client.Curators;
+import io.regent.zk.client.ZkSecurity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

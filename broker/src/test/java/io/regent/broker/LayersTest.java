@@ -9,28 +9,27 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
-/** Dependencies inside the broker point one way: handlers to groups and replicas, these to logs; wiring sees all. */
+/** Dependencies between the packages of the broker, including those of its log and its coordinators, point one way. */
 @AnalyzeClasses(packages = "io.regent.broker", importOptions = MainClasses.class)
 class LayersTest {
 
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
         new PackageOrder(
-                        "io.regent.broker.threads",
                         "io.regent.broker.metrics",
                         "io.regent.broker.protocol",
                         "io.regent.broker.config",
-                        "io.regent.broker.plugin",
                         "io.regent.broker.metadata",
                         "io.regent.broker.log.batch",
                         "io.regent.broker.log",
                         "io.regent.broker.log.directory",
                         "io.regent.broker.log.cleaner",
                         "io.regent.broker.log.manager",
-                        "io.regent.broker.time",
+                        "io.regent.broker.lifecycle",
+                        "io.regent.broker",
+                        "io.regent.broker.plugin",
                         "io.regent.broker.security.sasl",
                         "io.regent.broker.security.tls",
-                        "io.regent.broker.security.local",
                         "io.regent.broker.security.store",
                         "io.regent.broker.security.acl",
                         "io.regent.broker.security.token",
@@ -58,16 +57,13 @@ class LayersTest {
                         "io.regent.broker.api.security",
                         "io.regent.broker.api",
                         "io.regent.broker.cluster",
-                        "io.regent.broker.lifecycle",
-                        "io.regent.broker")
-                // Programs that embed a broker and admin endpoints are compiled against these names.
-                .countingAsPartOf(
-                        "io.regent.broker.config",
-                        BrokerConfig.class,
-                        ListenerConfig.class,
-                        RegentConfigs.class,
-                        StartupException.class)
-                .countingAsPartOf("io.regent.broker.cluster", BrokerInsight.class)
+                        "io.regent.broker.cluster.store",
+                        "io.regent.broker.cluster.registration",
+                        "io.regent.broker.cluster.feed",
+                        "io.regent.broker.cluster.insight",
+                        "io.regent.broker.cluster.feature",
+                        "io.regent.broker.cluster.controller",
+                        "io.regent.broker.assembly")
                 .check(classes);
     }
 
@@ -76,12 +72,13 @@ class LayersTest {
             .that()
             .resideInAPackage("io.regent.broker..")
             .and()
-            .resideOutsideOfPackages("io.regent.broker", "io.regent.broker.cluster", "io.regent.broker.lifecycle")
+            .resideOutsideOfPackages("io.regent.broker", "io.regent.broker.cluster..", "io.regent.broker.assembly")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
                     "org.apache.zookeeper..",
                     "org.apache.curator..",
+                    "io.regent.zk..",
                     "io.regent.controller.zk..",
                     "io.regent.controller.link",
                     "io.regent.controller.detect");

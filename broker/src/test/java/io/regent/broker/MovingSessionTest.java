@@ -10,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.security.TestCertificates;
-import io.regent.controller.zk.client.Curators;
-import io.regent.controller.zk.client.RetriedCall;
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.ZooKeeperSession;
+import io.regent.zk.client.Curators;
+import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZooKeeperSession;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.regent.broker;
 
 import io.regent.broker.config.AuthorizerKeys;
-import io.regent.controller.zk.client.Curators;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.Curators;
+import io.regent.zk.client.ZkSecurity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableList;
 import io.regent.broker.security.TestCertificates;
-import io.regent.broker.security.local.LocalAuthority.Identity;
+import io.regent.local.LocalAuthority.Identity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

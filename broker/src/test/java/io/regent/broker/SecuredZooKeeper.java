@@ -1,11 +1,11 @@
 package io.regent.broker;
 
 import io.regent.broker.security.TestCertificates;
-import io.regent.controller.zk.client.Curators;
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.server.InProcessServer;
-import io.regent.controller.zk.server.ZkServerSecurity;
 import io.regent.testing.TestPorts;
+import io.regent.zk.client.Curators;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.server.InProcessServer;
+import io.regent.zk.server.ZkServerSecurity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

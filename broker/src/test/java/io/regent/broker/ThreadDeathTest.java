@@ -3,7 +3,7 @@ package io.regent.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.threads.EssentialThreads;
+import io.regent.common.EssentialThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.regent.it;
 
-import io.regent.broker.security.local.LocalAuthority;
-import io.regent.broker.security.local.LocalAuthority.Identity;
+import io.regent.local.LocalAuthority;
+import io.regent.local.LocalAuthority.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

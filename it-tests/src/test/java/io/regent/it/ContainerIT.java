@@ -3,7 +3,7 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Closer;
-import io.regent.broker.security.local.LocalAuthority;
+import io.regent.local.LocalAuthority;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -28,7 +28,16 @@ class ScenarioTableTest {
     /** The text of each test class and scenario file, by file name. */
     private static Map<String, String> tests() throws IOException {
         Map<String, String> tests = new HashMap<>();
-        for (String module : List.of("metadata-model", "zk-controller", "broker", "cli", "lab", "it-tests")) {
+        for (String module : List.of(
+                "metadata-model",
+                "zk-client",
+                "zk-controller",
+                "log",
+                "coordinators",
+                "broker",
+                "cli",
+                "lab",
+                "it-tests")) {
             try (Stream<Path> files = Files.walk(home().resolve(module).resolve("src/test"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     String name = file.getFileName().toString();

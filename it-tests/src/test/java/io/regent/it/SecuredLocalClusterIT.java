@@ -2,9 +2,9 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.cluster.ClusterState;
+import io.regent.local.LocalSecurity;
 import io.regent.testing.Programs;
 import io.regent.testing.TestPorts;
 import java.nio.file.Files;

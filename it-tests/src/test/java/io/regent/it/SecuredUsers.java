@@ -3,10 +3,10 @@ package io.regent.it;
 import static io.regent.it.Settings.merged;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.security.local.LocalAuthority.Identity;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.node.BrokerProbe;
+import io.regent.local.LocalAuthority.Identity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Splitter;
-import io.regent.broker.security.local.LocalAuthority;
 import io.regent.cli.common.Home;
 import io.regent.cli.common.Shell;
+import io.regent.local.LocalAuthority;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.net.URI;

@@ -2,12 +2,12 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.security.local.LocalAuthority;
-import io.regent.broker.security.local.LocalAuthority.Validity;
 import io.regent.cli.node.NodeStarter;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.it.PeerProcess.Result;
+import io.regent.local.LocalAuthority;
+import io.regent.local.LocalAuthority.Validity;
 import io.regent.testing.TestPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;

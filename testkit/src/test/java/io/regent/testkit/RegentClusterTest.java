@@ -14,7 +14,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.regent.broker.cluster.ControlledShutdownRequester;
+import io.regent.broker.cluster.controller.ControlledShutdownRequester;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;

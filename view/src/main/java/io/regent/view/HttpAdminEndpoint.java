@@ -2,8 +2,8 @@ package io.regent.view;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
-import io.regent.broker.AdminEndpoint;
-import io.regent.broker.BrokerInsight;
+import io.regent.broker.cluster.insight.AdminEndpoint;
+import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.view.cluster.ClusterJson;
 import io.regent.view.metrics.BrokerMetricsText;
 import io.regent.view.reading.ClusterReadings;

@@ -3,7 +3,7 @@ package io.regent.view;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import io.regent.broker.BrokerInsight;
+import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.view.cluster.ClusterJson;
 import io.regent.view.cluster.ClusterQuery;
 import io.regent.view.cluster.Lookup;

@@ -1,7 +1,7 @@
 package io.regent.view;
 
 import io.regent.broker.client.RawRequest;
-import io.regent.broker.cluster.BrokerAccess;
+import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.kafka4.common.message.StreamsGroupDescribeResponseData;

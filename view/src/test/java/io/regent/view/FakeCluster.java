@@ -1,10 +1,10 @@
 package io.regent.view;
 
-import io.regent.broker.BrokerInsight;
-import io.regent.broker.BrokerInsight.ControllerInsight;
-import io.regent.broker.BrokerInsight.Reassignment;
-import io.regent.broker.cluster.OperationsState;
-import io.regent.broker.cluster.TopicSettings;
+import io.regent.broker.cluster.feed.TopicSettings;
+import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.broker.cluster.insight.BrokerInsight.ControllerInsight;
+import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;

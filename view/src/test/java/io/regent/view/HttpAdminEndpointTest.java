@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.regent.broker.AdminEndpoint;
-import io.regent.broker.cluster.TopicSettings;
+import io.regent.broker.cluster.feed.TopicSettings;
+import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.controller.fitness.Finding;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -3,8 +3,8 @@ package io.regent.view;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.AdminEndpoint;
-import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.insight.AdminEndpoint;
+import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.fitness.Finding;
 import io.regent.metadata.ForeignRate;

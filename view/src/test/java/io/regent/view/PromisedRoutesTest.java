@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.regent.broker.AdminEndpoint;
-import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.insight.AdminEndpoint;
+import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.loop.PastTerm;
 import io.regent.testing.Tables;

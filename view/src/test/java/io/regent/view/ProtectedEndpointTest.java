@@ -3,11 +3,11 @@ package io.regent.view;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.broker.AdminEndpoint;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
-import io.regent.broker.security.local.LocalAuthority;
+import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.security.tls.AdminTls;
+import io.regent.local.LocalAuthority;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.regent.view;
 
-import io.regent.broker.cluster.OperationsState;
+import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.PartitionId;

@@ -31,15 +31,12 @@ class LayersTest {
                         "io.regent.controller",
                         "io.regent.controller.plan",
                         "io.regent.controller.healing",
-                        "io.regent.controller.threads",
                         "io.regent.controller.fitness",
                         "io.regent.controller.port",
                         "io.regent.controller.loop",
                         "io.regent.controller.transport",
                         "io.regent.controller.detect",
                         "io.regent.controller.link",
-                        "io.regent.controller.zk.client",
-                        "io.regent.controller.zk.server",
                         "io.regent.controller.zk.cache",
                         "io.regent.controller.zk.registry",
                         "io.regent.controller.zk.healing",
@@ -70,7 +67,11 @@ class LayersTest {
             .resideInAnyPackage(PORT, LOOP)
             .should()
             .dependOnClassesThat(resideInAnyPackage(
-                            "org.apache.zookeeper..", "org.apache.curator..", "io.netty..", "org.apache.kafka.common..")
+                            "org.apache.zookeeper..",
+                            "org.apache.curator..",
+                            "io.regent.zk..",
+                            "io.netty..",
+                            "org.apache.kafka.common..")
                     .and(not(equivalentTo(ExponentialBackoff.class))));
 
     @ArchTest

@@ -1,6 +1,6 @@
 package io.regent.broker.client;
 
-import io.regent.broker.time.MonotonicTime;
+import io.regent.common.MonotonicTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

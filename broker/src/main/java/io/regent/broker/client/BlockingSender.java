@@ -1,7 +1,7 @@
 package io.regent.broker.client;
 
 import com.google.common.base.Throwables;
-import io.regent.broker.time.MonotonicTime;
+import io.regent.common.MonotonicTime;
 import io.regent.controller.transport.Handshake;
 import java.io.IOException;
 import java.nio.ByteBuffer;

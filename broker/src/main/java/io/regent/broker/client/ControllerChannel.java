@@ -1,8 +1,8 @@
 package io.regent.broker.client;
 
-import io.regent.broker.time.MonotonicTime;
-import io.regent.broker.time.WakeUp;
-import io.regent.controller.threads.EssentialThreads;
+import io.regent.common.EssentialThreads;
+import io.regent.common.MonotonicTime;
+import io.regent.common.WakeUp;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;

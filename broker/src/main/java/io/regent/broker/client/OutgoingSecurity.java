@@ -1,7 +1,6 @@
 package io.regent.broker.client;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.broker.network.login.Login;
 import io.regent.broker.security.sasl.ListenerValues;
 import io.regent.broker.security.sasl.SaslClients;
 import io.regent.broker.security.tls.TlsContext;

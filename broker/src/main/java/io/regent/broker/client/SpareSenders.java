@@ -1,7 +1,7 @@
 package io.regent.broker.client;
 
-import io.regent.broker.time.WakeUp;
-import io.regent.controller.threads.EssentialThreads;
+import io.regent.common.EssentialThreads;
+import io.regent.common.WakeUp;
 import io.regent.controller.transport.Handshake;
 import java.io.IOException;
 import java.util.Collection;

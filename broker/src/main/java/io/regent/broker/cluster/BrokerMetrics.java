@@ -1,6 +1,6 @@
 package io.regent.broker.cluster;
 
-import io.regent.controller.zk.client.ZooKeeperSession;
+import io.regent.zk.client.ZooKeeperSession;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;

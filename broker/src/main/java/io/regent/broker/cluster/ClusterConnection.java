@@ -2,16 +2,16 @@ package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.ZkUnreachableException;
-import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.controller.zk.registry.ClusterAcls;
 import io.regent.controller.zk.registry.ClusterSearch;
 import io.regent.controller.zk.registry.ClusterSession;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.controller.zk.registry.OwnZnodes;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZkUnreachableException;
+import io.regent.zk.client.ZooKeeperSession;
 import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.config.ZkConfigs;
@@ -71,7 +71,7 @@ public record ClusterConnection(
     }
 
     /** A node whose file lacks {@code zookeeper.set.acl} must not create open znodes in a protected cluster. */
-    static ZkSettings withClusterAcls(BrokerConfig config, ZkSettings configured) {
+    public static ZkSettings withClusterAcls(BrokerConfig config, ZkSettings configured) {
         try {
             return config.given().containsKey(ZkSecurity.SET_ACL)
                     ? configured

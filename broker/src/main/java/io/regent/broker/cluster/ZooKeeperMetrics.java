@@ -1,9 +1,9 @@
 package io.regent.broker.cluster;
 
 import com.yammer.metrics.core.Meter;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.ZooKeeperSession;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.ZooKeeperSession;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;

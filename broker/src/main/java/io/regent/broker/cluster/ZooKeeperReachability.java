@@ -1,7 +1,7 @@
 package io.regent.broker.cluster;
 
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;

@@ -1,2 +1,2 @@
-/** This node in its cluster: its identity, its registration, the configuration in ZooKeeper, and its own controller. */
+/** This node's connection to its cluster in ZooKeeper. The packages below this one use it, each for one subject. */
 package io.regent.broker.cluster;

@@ -57,7 +57,7 @@ public final class AuthorizerKeys {
     }
 
     /** Why the configured authorizer cannot be used; empty if it can. */
-    static Optional<String> problem(AbstractConfig config) {
+    public static Optional<String> problem(AbstractConfig config) {
         String name = name(config);
         if (!isPlugin(config)) {
             return Optional.empty();

@@ -120,7 +120,7 @@ public final class DynamicKeys {
     }
 
     /** Whether it is a dynamic key that says which listeners there are, or how all of them are secured. */
-    static boolean isOfListeners(String key) {
+    public static boolean isOfListeners(String key) {
         return LISTENERS.contains(key) || SECURITY.matcher(key).matches();
     }
 
@@ -176,7 +176,7 @@ public final class DynamicKeys {
             throw new ConfigException(key + ": variables of config.providers are allowed only in server.properties");
         }
         if (key.endsWith(SaslConfigs.SASL_JAAS_CONFIG)) {
-            SecurityChecks.jaasProblem(key, new Password(value)).ifPresent(why -> {
+            JaasEntries.problem(key, new Password(value)).ifPresent(why -> {
                 throw new ConfigException(why);
             });
         }

@@ -71,7 +71,7 @@ public final class GroupKeyChecks {
     }
 
     /** The errors with which a broker does not start. */
-    static List<String> problems(AbstractConfig config) {
+    public static List<String> problems(AbstractConfig config) {
         List<String> problems = new ArrayList<>(violations(OF_KAFKA_3, config));
         for (String name : config.getList(CONSUMER_ASSIGNORS)) {
             // The class is only looked for, since it may need Kafka 4 to be loaded.

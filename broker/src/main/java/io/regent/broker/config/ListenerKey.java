@@ -1,6 +1,5 @@
 package io.regent.broker.config;
 
-import io.regent.broker.BrokerConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,6 +7,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.network.SocketServerConfigs;
@@ -64,12 +64,13 @@ public record ListenerKey(String listener, String base) {
     }
 
     /** The keys for one listener whose values do not fit their definitions, each with a message. */
-    public static Map<String, String> invalidValues(Map<String, String> properties) {
+    public static Map<String, String> invalidValues(
+            Map<String, String> properties, Map<String, ConfigDef.ConfigKey> definitions) {
         Map<String, String> invalid = new TreeMap<>();
         properties.forEach((key, value) -> {
             try {
                 parse(key)
-                        .map(own -> BrokerConfig.definitions().get(own.base()))
+                        .map(own -> definitions.get(own.base()))
                         .ifPresent(known -> DynamicKeys.checkValue(key, value, known));
             } catch (ConfigException e) {
                 invalid.put(key, e.getMessage());

@@ -123,7 +123,7 @@ public final class PluginClasses {
     }
 
     /** Whether it is a key without a definition that the authorizer reads. */
-    static boolean isOfAuthorizer(String key) {
+    public static boolean isOfAuthorizer(String key) {
         return OF_THE_AUTHORIZER.matcher(key).matches();
     }
 

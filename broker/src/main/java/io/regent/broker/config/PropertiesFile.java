@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -28,6 +29,8 @@ import org.apache.kafka.common.config.ConfigException;
  * @param warnings where those rules surprise people; each names the file, the line and the key, and none a value
  */
 public record PropertiesFile(Map<String, String> values, List<String> warnings) {
+    /** Such a line is read as a key, which must not be logged. */
+    public static final Pattern LINE_OF_PEM = Pattern.compile("(?=.*[A-Z])(?=.*[a-z])[A-Za-z0-9+/]{32,}");
 
     /** Far more than a file with certificates takes. The limit ends the reading of a device or an endless pipe. */
     private static final int MAX_BYTES = 16 * 1024 * 1024;

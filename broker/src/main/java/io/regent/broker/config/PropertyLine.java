@@ -80,7 +80,7 @@ record PropertyLine(int number, String text) {
     Optional<String> name() {
         Matcher name = NAME.matcher(text);
         return name.lookingAt()
-                        && !ConfigWarnings.LINE_OF_PEM.matcher(text.strip()).lookingAt()
+                        && !PropertiesFile.LINE_OF_PEM.matcher(text.strip()).lookingAt()
                 ? Optional.of(name.group(1))
                 : Optional.empty();
     }

@@ -2,7 +2,7 @@ package io.regent.broker.group;
 
 import io.regent.broker.metadata.FeatureGate;
 import io.regent.broker.protocol.Kafka4Api;
-import io.regent.broker.security.store.LogText;
+import io.regent.common.LogText;
 import io.regent.kafka4.common.errors.ApiException;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;

@@ -12,18 +12,18 @@ import org.apache.kafka.common.utils.Time;
 public final class StoppableClock implements Time {
     private volatile CountDownLatch running = new CountDownLatch(0);
 
-    synchronized void stop() {
+    public synchronized void stop() {
         if (running.getCount() == 0) {
             running = new CountDownLatch(1);
         }
     }
 
-    void run() {
+    public void run() {
         running.countDown();
     }
 
     /** Returns at once while the clock runs, else when it runs again. */
-    void awaitRunning() {
+    public void awaitRunning() {
         try {
             running.await();
         } catch (InterruptedException e) {

@@ -1,6 +1,6 @@
 package io.regent.broker.lifecycle;
 
-import io.regent.controller.threads.EssentialThreads;
+import io.regent.common.EssentialThreads;
 import java.util.concurrent.ScheduledFuture;
 import org.apache.kafka.server.util.KafkaScheduler;
 

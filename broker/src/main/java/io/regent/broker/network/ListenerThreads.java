@@ -10,7 +10,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.regent.broker.network.transport.ServingLoop;
 import io.regent.broker.network.transport.SocketTransport;
-import io.regent.controller.threads.EssentialThreads;
+import io.regent.common.EssentialThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;

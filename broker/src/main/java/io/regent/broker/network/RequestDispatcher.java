@@ -1,8 +1,8 @@
 package io.regent.broker.network;
 
 import io.regent.broker.network.transport.ServingLoop;
-import io.regent.broker.threads.Blocking;
-import io.regent.broker.threads.BusyTime;
+import io.regent.common.Blocking;
+import io.regent.common.BusyTime;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;

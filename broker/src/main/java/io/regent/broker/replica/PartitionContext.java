@@ -2,7 +2,7 @@ package io.regent.broker.replica;
 
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
-import io.regent.broker.time.MonotonicTime;
+import io.regent.common.MonotonicTime;
 import io.regent.metadata.LeaderConfirmation;
 import java.util.Set;
 import java.util.function.BiPredicate;

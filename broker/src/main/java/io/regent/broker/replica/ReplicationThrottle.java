@@ -3,7 +3,7 @@ package io.regent.broker.replica;
 import com.google.common.collect.MapMaker;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metrics.LimitNotice;
-import io.regent.broker.time.MonotonicTime;
+import io.regent.common.MonotonicTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

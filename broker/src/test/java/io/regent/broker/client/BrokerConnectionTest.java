@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.client.BlockingSender.Interruption;
 import io.regent.broker.security.TestCertificates;
-import io.regent.broker.security.local.LocalAuthority;
-import io.regent.broker.security.local.LocalAuthority.Validity;
+import io.regent.local.LocalAuthority;
+import io.regent.local.LocalAuthority.Validity;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -6,15 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.security.TestCertificates;
-import io.regent.broker.security.local.LocalAuthority;
-import io.regent.broker.security.local.LocalAuthority.Identity;
-import io.regent.broker.security.local.LocalAuthority.Validity;
 import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.detect.SocketPeerWatch;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.Obstacle;
+import io.regent.local.LocalAuthority;
+import io.regent.local.LocalAuthority.Identity;
+import io.regent.local.LocalAuthority.Validity;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.regent.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.cluster.insight.OperationsMirror;
 import io.regent.testing.TestPorts;
 import java.time.Duration;
 import java.util.Map;

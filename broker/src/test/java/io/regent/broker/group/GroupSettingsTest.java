@@ -9,7 +9,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.BrokerConfig;
-import io.regent.broker.config.ConfigWarnings;
+import io.regent.broker.ConfigWarnings;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.GroupKeys;

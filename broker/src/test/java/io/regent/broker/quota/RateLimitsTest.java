@@ -2,7 +2,7 @@ package io.regent.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.time.MonotonicTime;
+import io.regent.common.MonotonicTime;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -2,9 +2,9 @@ package io.regent.broker.security;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.regent.broker.security.local.LocalAuthority;
-import io.regent.broker.security.local.LocalAuthority.Identity;
-import io.regent.broker.security.local.LocalAuthority.Validity;
+import io.regent.local.LocalAuthority;
+import io.regent.local.LocalAuthority.Identity;
+import io.regent.local.LocalAuthority.Validity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.regent.cli.check;
 
-import io.regent.broker.cluster.BrokerIdentity;
+import io.regent.broker.cluster.registration.BrokerIdentity;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
 import io.regent.metadata.BrokerRegistration;

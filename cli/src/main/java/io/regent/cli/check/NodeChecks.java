@@ -1,14 +1,14 @@
 package io.regent.cli.check;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.ConfigWarnings;
 import io.regent.broker.ListenerConfig;
 import io.regent.broker.RegentConfigs;
-import io.regent.broker.config.ConfigWarnings;
 import io.regent.broker.security.tls.CertificateChecks;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
-import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,9 +1,9 @@
 package io.regent.cli.check;
 
 import io.regent.cli.node.EnsembleTimes;
-import io.regent.controller.zk.client.ServerStatus;
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.client.ZkSettings;
+import io.regent.zk.client.ServerStatus;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

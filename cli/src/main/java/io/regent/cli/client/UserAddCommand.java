@@ -1,7 +1,7 @@
 package io.regent.cli.client;
 
-import io.regent.broker.security.sasl.ScramCredentials;
 import io.regent.cli.common.CommandFailure;
+import io.regent.common.ScramCredentials;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package io.regent.cli.client;
 
-import io.regent.broker.security.sasl.ScramCredentials;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.operations.OperatedCluster;
+import io.regent.common.ScramCredentials;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.controller.zk.registry.EntityConfigs;
 import io.regent.metadata.znode.ConfigChangeZnode;

@@ -1,9 +1,9 @@
 package io.regent.cli.cluster;
 
-import io.regent.broker.security.local.LocalSecurity;
-import io.regent.broker.security.local.PrivateFiles;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Shell;
+import io.regent.common.PrivateFiles;
+import io.regent.local.LocalSecurity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

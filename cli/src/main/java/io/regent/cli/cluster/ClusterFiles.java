@@ -1,11 +1,11 @@
 package io.regent.cli.cluster;
 
 import io.regent.broker.RegentConfigs;
-import io.regent.broker.security.local.LocalSecurity;
-import io.regent.broker.security.local.PrivateFiles;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.EnsembleTimes;
 import io.regent.cli.node.FreePorts;
+import io.regent.common.PrivateFiles;
+import io.regent.local.LocalSecurity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

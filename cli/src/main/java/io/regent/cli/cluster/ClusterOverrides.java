@@ -1,8 +1,8 @@
 package io.regent.cli.cluster;
 
 import io.regent.broker.RegentConfigs;
-import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.node.FreePorts;
+import io.regent.local.LocalSecurity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;

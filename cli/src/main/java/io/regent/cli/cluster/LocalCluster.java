@@ -1,8 +1,6 @@
 package io.regent.cli.cluster;
 
 import io.regent.broker.RegentConfigs;
-import io.regent.broker.cluster.LocalUsers;
-import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
@@ -17,7 +15,9 @@ import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.Signal;
 import io.regent.cli.node.ZooKeeperProbe;
 import io.regent.cli.node.ZooKeeperView;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.local.LocalSecurity;
+import io.regent.local.LocalUsers;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.ZooKeeperProbe;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

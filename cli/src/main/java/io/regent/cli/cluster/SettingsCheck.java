@@ -3,7 +3,7 @@ package io.regent.cli.cluster;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.regent.broker.BrokerConfig;
-import io.regent.broker.config.ConfigWarnings;
+import io.regent.broker.ConfigWarnings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Nearest;
 import io.regent.cli.common.Terminal;

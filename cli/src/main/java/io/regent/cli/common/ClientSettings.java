@@ -1,7 +1,7 @@
 package io.regent.cli.common;
 
 import io.regent.broker.config.PropertiesFile;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSecurity;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -2,11 +2,11 @@ package io.regent.cli.common;
 
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.controller.decision.WriteLimits;
-import io.regent.controller.zk.client.ReadOnlySession;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.ZkUnreachableException;
-import io.regent.controller.zk.client.Znode;
+import io.regent.zk.client.ReadOnlySession;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZkUnreachableException;
+import io.regent.zk.client.Znode;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;

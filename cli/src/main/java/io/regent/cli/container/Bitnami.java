@@ -1,7 +1,7 @@
 package io.regent.cli.container;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSecurity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.regent.cli.container;
 
 import com.google.common.collect.Streams;
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSecurity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -29,7 +29,7 @@ final class LogLevels {
             Map.entry("kafka.log.logcleaner", "io.regent.broker.log.cleaner"),
             Map.entry("kafka.network", "io.regent.broker.network"),
             Map.entry("kafka.server", "io.regent.broker"),
-            Map.entry("kafka.zookeeper", "io.regent.controller.zk"));
+            Map.entry("kafka.zookeeper", "io.regent.zk"));
 
     private LogLevels() {}
 

@@ -1,7 +1,7 @@
 package io.regent.cli.container;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.server.InProcessServer;
+import io.regent.zk.server.InProcessServer;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

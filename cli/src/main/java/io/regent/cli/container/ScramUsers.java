@@ -2,8 +2,8 @@ package io.regent.cli.container;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.cluster.ClusterConnection;
-import io.regent.broker.security.sasl.ScramCredentials;
 import io.regent.cli.common.CommandFailure;
+import io.regent.common.ScramCredentials;
 import io.regent.controller.zk.registry.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.regent.cli.container;
 
-import io.regent.broker.config.LogDirList;
+import io.regent.broker.log.directory.LogDirList;
 import io.regent.cli.common.CommandFailure;
 import java.io.File;
 import java.io.IOException;

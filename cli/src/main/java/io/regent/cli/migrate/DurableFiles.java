@@ -1,7 +1,7 @@
 package io.regent.cli.migrate;
 
-import io.regent.broker.security.local.PrivateFiles;
 import io.regent.cli.common.CommandFailure;
+import io.regent.common.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

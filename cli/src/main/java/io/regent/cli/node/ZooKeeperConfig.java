@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.InputFile;
-import io.regent.controller.zk.server.ZkServerSecurity;
+import io.regent.zk.server.ZkServerSecurity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.server.ZkServerSecurity;
+import io.regent.zk.server.ZkServerSecurity;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.BindException;

@@ -1,7 +1,7 @@
 package io.regent.cli.node;
 
-import io.regent.controller.zk.client.ServerStatus;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ServerStatus;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,15 +1,15 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.client.Curators;
-import io.regent.controller.zk.client.ZkRefusedException;
-import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.zk.client.Curators;
+import io.regent.zk.client.ZkRefusedException;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

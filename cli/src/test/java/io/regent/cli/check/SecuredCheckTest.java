@@ -3,11 +3,11 @@ package io.regent.cli.check;
 import static io.regent.cli.check.CheckedCluster.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.check.CheckedCluster.Result;
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.server.ZkServerSecurity;
+import io.regent.local.LocalSecurity;
 import io.regent.testing.TestPorts;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.server.ZkServerSecurity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

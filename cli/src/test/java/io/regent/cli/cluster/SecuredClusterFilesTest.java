@@ -3,9 +3,9 @@ package io.regent.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.RegentLauncher;
+import io.regent.local.LocalSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

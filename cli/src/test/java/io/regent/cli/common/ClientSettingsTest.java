@@ -3,7 +3,7 @@ package io.regent.cli.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

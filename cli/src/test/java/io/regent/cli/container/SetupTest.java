@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.FileChannel;

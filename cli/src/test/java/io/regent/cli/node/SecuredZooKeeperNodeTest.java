@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.broker.security.local.LocalAuthority;
 import io.regent.cli.Main;
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.client.ZkSettings;
 import io.regent.controller.zk.registry.ClusterSearch;
+import io.regent.local.LocalAuthority;
 import io.regent.testing.TestPorts;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

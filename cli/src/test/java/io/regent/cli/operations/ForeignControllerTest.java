@@ -2,15 +2,15 @@ package io.regent.cli.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.zk.client.Curators;
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.server.InProcessServer;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.PlanZnodes;
 import io.regent.testing.TestPorts;
+import io.regent.zk.client.Curators;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.server.InProcessServer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalLong;

@@ -1,7 +1,6 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.node.ZooKeeperView;
-import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.FinalizedFeatures;
@@ -15,6 +14,7 @@ import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.PersistentZnodes;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

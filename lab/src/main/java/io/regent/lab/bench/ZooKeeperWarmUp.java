@@ -1,8 +1,8 @@
 package io.regent.lab.bench;
 
 import io.regent.cli.node.ZooKeeperView;
-import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.lab.bench.broker.Sessions;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.AddWatchMode;

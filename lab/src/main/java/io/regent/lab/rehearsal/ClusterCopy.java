@@ -1,12 +1,12 @@
 package io.regent.lab.rehearsal;
 
-import io.regent.broker.security.local.PrivateFiles;
 import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.FreePorts;
+import io.regent.common.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;

@@ -2,12 +2,12 @@ package io.regent.lab.warmup;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
-import io.regent.broker.cluster.LocalUsers;
-import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.node.FreePorts;
-import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.lab.node.KafkaClients;
+import io.regent.local.LocalSecurity;
+import io.regent.local.LocalUsers;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.regent.view.cluster;
 
-import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.PartitionMetadata;
 import java.util.HashMap;
 import java.util.List;

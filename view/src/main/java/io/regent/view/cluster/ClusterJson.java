@@ -2,8 +2,8 @@ package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.regent.broker.BrokerInsight;
-import io.regent.broker.cluster.OperationsState;
+import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.controller.fitness.Finding;

@@ -1,6 +1,6 @@
 package io.regent.view.cluster;
 
-import io.regent.broker.cluster.TopicSettings;
+import io.regent.broker.cluster.feed.TopicSettings;
 import java.util.Map;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.regent.broker.cluster.OperationsState;
+import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.HealingReport;

@@ -1,7 +1,7 @@
 package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.regent.view.cluster;
 
-import io.regent.broker.BrokerInsight.ControllerInsight;
+import io.regent.broker.cluster.insight.BrokerInsight.ControllerInsight;
 import io.regent.controller.loop.PastTerm;
 import java.util.ArrayList;
 import java.util.List;

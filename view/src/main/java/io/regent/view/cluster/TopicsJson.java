@@ -2,7 +2,7 @@ package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.regent.broker.BrokerInsight;
+import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.view.reading.ClusterReadings;
 import io.regent.view.reading.Logs;

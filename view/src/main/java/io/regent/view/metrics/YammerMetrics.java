@@ -9,8 +9,8 @@ import com.yammer.metrics.core.MetricName;
 import com.yammer.metrics.core.MetricsRegistry;
 import com.yammer.metrics.core.Timer;
 import com.yammer.metrics.stats.Snapshot;
-import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.view.metrics.Exposition.MetricType;
+import io.regent.zk.client.ZooKeeperSession;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

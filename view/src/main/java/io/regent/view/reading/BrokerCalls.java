@@ -2,7 +2,7 @@ package io.regent.view.reading;
 
 import com.google.common.base.Throwables;
 import io.regent.broker.client.RawRequest;
-import io.regent.broker.cluster.BrokerAccess;
+import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.group.CoordinatorClient;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;

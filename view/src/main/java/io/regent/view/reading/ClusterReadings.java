@@ -1,6 +1,6 @@
 package io.regent.view.reading;
 
-import io.regent.broker.BrokerInsight;
+import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.util.List;
 import java.util.Optional;

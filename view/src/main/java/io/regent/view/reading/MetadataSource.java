@@ -1,6 +1,6 @@
 package io.regent.view.reading;
 
-import io.regent.broker.cluster.BrokerAccess;
+import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.view.reading.BrokerCalls.Question;

@@ -3,7 +3,7 @@ package io.regent.view.cluster;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.view.FakeCluster;
 import java.util.ArrayList;
 import java.util.List;

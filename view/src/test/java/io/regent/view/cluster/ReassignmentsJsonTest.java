@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.regent.broker.BrokerInsight.Reassignment;
+import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.view.FakeCluster;
 import java.io.IOException;
 import java.io.StringWriter;

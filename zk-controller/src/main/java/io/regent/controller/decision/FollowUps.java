@@ -1,6 +1,5 @@
 package io.regent.controller.decision;
 
-import io.regent.controller.ControllerSettings;
 import io.regent.controller.event.Event;
 import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.PartitionSet;
@@ -18,7 +17,7 @@ import java.util.TreeSet;
  * @param statesToAnnounce partitions whose state another client wrote: it is sent to all brokers, though nothing is written
  * @param brokersToQuery live brokers that are sent a LeaderAndIsr of all their replicas, as their response names those that are offline
  * @param queries to be sent when the decision is durable
- * @param timeoutTick present if a log comparison began to wait: after {@link ControllerSettings#recoveryTimeoutMs} the controller
+ * @param timeoutTick present if a log comparison began to wait: after {@code ControllerSettings.recoveryTimeoutMs} the controller
  *     needs an {@link Event.ComparisonsTimedOut} with this tick
  * @param restarted the brokers whose new registration may be stored as known only after all states of the decision
  * @param throttles all that are wanted from now on; empty to leave them as they are

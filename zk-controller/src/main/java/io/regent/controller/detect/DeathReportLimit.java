@@ -1,6 +1,6 @@
 package io.regent.controller.detect;
 
-import io.regent.controller.loop.AttemptLimit;
+import io.regent.common.AttemptLimit;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,7 +1,5 @@
 package io.regent.controller.event;
 
-import io.regent.controller.decision.BrokerQuery;
-import io.regent.controller.decision.FollowUps;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -186,7 +184,7 @@ public sealed interface Event {
     }
 
     /**
-     * A broker responded to a {@link BrokerQuery.LogEnds}, for all of its partitions or for some.
+     * A broker responded to a {@code BrokerQuery.LogEnds}, for all of its partitions or for some.
      *
      * @param number that of the query
      */
@@ -199,7 +197,7 @@ public sealed interface Event {
     }
 
     /**
-     * A broker responded to a {@link BrokerQuery.Settings}.
+     * A broker responded to a {@code BrokerQuery.Settings}.
      *
      * @param minIsr its {@code min.insync.replicas} without dynamic overrides, or {@link
      *     io.regent.metadata.KnownBrokers#UNKNOWN_MIN_ISR} if it refuses to report it
@@ -273,7 +271,7 @@ public sealed interface Event {
     /** Each live broker has reported its {@code inter.broker.protocol.version}. Repeated after each change of the live brokers. */
     record ProtocolObserved(ProtocolLevel lowest) implements Event {}
 
-    /** The waits of log comparisons and of claims that began at this tick or before are over. See {@link FollowUps#timeoutTick}. */
+    /** The waits of log comparisons and of claims that began at this tick or before are over. See {@code FollowUps.timeoutTick}. */
     record ComparisonsTimedOut(long tick) implements Event {}
 
     /** It is time to see whether leaders should move back to preferred replicas. */

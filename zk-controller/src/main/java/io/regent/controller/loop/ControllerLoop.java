@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import io.regent.common.AttemptLimit;
 import io.regent.controller.Term;
 import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.Event;

@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import io.regent.common.EssentialThreads;
 import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.BrokerLink;
@@ -8,7 +9,6 @@ import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.Standing;
 import io.regent.controller.port.Timers;
-import io.regent.controller.threads.EssentialThreads;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;

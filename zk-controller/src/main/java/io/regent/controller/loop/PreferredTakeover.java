@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import io.regent.common.AttemptLimit;
 import java.util.OptionalInt;
 import java.util.Set;
 

@@ -1,14 +1,13 @@
 package io.regent.controller.transport;
 
 import io.regent.controller.fitness.BrokerSurvey;
-import io.regent.controller.link.BrokerChannels;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Provides event loops and connections to {@link BrokerChannels}, behind an interface for simulations. Any thread. */
+/** Provides event loops and connections to {@code BrokerChannels}, behind an interface for simulations. Any thread. */
 public interface BrokerTransport extends AutoCloseable {
 
     /** A thread with its timers and connections. Tasks must not block. */

@@ -1,10 +1,10 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
 import java.util.List;
 import java.util.Optional;
 import org.apache.zookeeper.CreateMode;

@@ -1,6 +1,5 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.zk.client.ZkFailure;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -14,6 +13,7 @@ import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.ZkFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.zk.client.ZkFailure;
+import io.regent.zk.client.ZkFailure;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.zk.client.SessionThread;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.ZkSettings;
+import io.regent.zk.client.SessionThread;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.ZkSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

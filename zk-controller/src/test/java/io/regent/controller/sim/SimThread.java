@@ -1,7 +1,7 @@
 package io.regent.controller.sim;
 
 import io.regent.controller.port.Timers;
-import io.regent.controller.zk.client.SessionThread;
+import io.regent.zk.client.SessionThread;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;

@@ -30,7 +30,7 @@ final class SimTrace {
     private int digest;
 
     static {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.regent.controller");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.regent");
         Listener listener = new Listener();
         listener.setContext((LoggerContext) LoggerFactory.getILoggerFactory());
         listener.start();
@@ -66,7 +66,7 @@ final class SimTrace {
 
     /** Sets the controller's loggers to errors only, or to everything, and keeps their output off the console. */
     static AutoCloseable quiet(boolean allIsWanted) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.regent.controller");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.regent");
         Level before = logger.getLevel();
         boolean additive = logger.isAdditive();
         logger.setLevel(allIsWanted ? Level.INFO : Level.ERROR);

@@ -1,7 +1,7 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.Znode;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.Znode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

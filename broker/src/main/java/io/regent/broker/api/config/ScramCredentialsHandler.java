@@ -5,7 +5,7 @@ import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.network.Request;
-import io.regent.broker.security.sasl.ScramCredentials;
+import io.regent.common.ScramCredentials;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;

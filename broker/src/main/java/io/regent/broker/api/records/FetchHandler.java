@@ -11,7 +11,7 @@ import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.FetchWait;
-import io.regent.controller.threads.EssentialThreads;
+import io.regent.common.EssentialThreads;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -21,7 +21,7 @@ import io.regent.broker.replica.serving.Fetches;
 import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
-import io.regent.broker.time.MonotonicTime;
+import io.regent.common.MonotonicTime;
 import io.regent.metadata.LeaderConfirmation;
 import java.util.Optional;
 import java.util.Queue;

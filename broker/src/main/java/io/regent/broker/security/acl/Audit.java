@@ -4,7 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.protocol.Kafka4Api;
-import io.regent.broker.security.store.LogText;
+import io.regent.common.LogText;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestContext;

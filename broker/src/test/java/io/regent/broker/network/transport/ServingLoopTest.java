@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.regent.broker.threads.Blocking;
+import io.regent.common.Blocking;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.security.TestCertificates;
-import io.regent.broker.security.local.LocalAuthority;
-import io.regent.broker.security.local.LocalAuthority.Identity;
-import io.regent.broker.security.local.LocalAuthority.Validity;
 import io.regent.broker.security.tls.CertificateChecks.Finding;
+import io.regent.local.LocalAuthority;
+import io.regent.local.LocalAuthority.Identity;
+import io.regent.local.LocalAuthority.Validity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

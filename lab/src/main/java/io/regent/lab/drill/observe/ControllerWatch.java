@@ -3,7 +3,7 @@ package io.regent.lab.drill.observe;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.ZooKeeperView;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSecurity;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -1,11 +1,11 @@
 package io.regent.lab.drill.system;
 
-import io.regent.broker.security.local.LocalSecurity;
 import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.cluster.ClusterState;
 import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.NodeLauncher;
+import io.regent.local.LocalSecurity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.ZooKeeperView;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSecurity;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,12 +1,12 @@
 package io.regent.testkit.internal.brokers;
 
 import io.regent.broker.BrokerServer;
-import io.regent.broker.cluster.LocalUsers;
-import io.regent.broker.security.local.LocalSecurity;
-import io.regent.controller.zk.client.ZkSecurity;
+import io.regent.local.LocalSecurity;
+import io.regent.local.LocalUsers;
 import io.regent.testkit.internal.ClusterPlan;
 import io.regent.testkit.internal.RunningCluster;
 import io.regent.testkit.internal.TopicPlan;
+import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.regent.controller.zk.cache;
 
 import io.regent.controller.event.Event.ObservedTopic;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
@@ -13,6 +12,7 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.Znode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.cache;
 
-import io.regent.controller.zk.client.SessionThread;
 import io.regent.metadata.ClusterImage;
+import io.regent.zk.client.SessionThread;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;

@@ -1,12 +1,12 @@
 package io.regent.controller.zk.cache;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

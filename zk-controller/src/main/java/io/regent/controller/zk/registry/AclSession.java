@@ -1,7 +1,7 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.ZkUnreachableException;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZkUnreachableException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,17 +1,17 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
-import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ProcessLocksField;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

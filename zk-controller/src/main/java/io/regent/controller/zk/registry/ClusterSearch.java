@@ -1,9 +1,9 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.ZkUnreachableException;
-import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.metadata.znode.ClusterIdZnode;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZkUnreachableException;
+import io.regent.zk.client.ZooKeeperSession;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;

@@ -1,14 +1,14 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.SessionThread;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ClusterIdZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.SessionThread;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.Znode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,11 +1,5 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.RetriedCall;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;
@@ -19,6 +13,12 @@ import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.PersistentZnodes;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

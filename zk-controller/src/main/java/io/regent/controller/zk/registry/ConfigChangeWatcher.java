@@ -1,12 +1,12 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.WatchedZnode;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ConfigChangeZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.WatchedZnode;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package io.regent.controller.zk.registry;
 
 import io.regent.controller.decision.WriteLimits;
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.RetriedCall;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
-import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,6 @@
 package io.regent.controller.zk.registry;
 
 import com.google.common.collect.Streams;
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.Throttle;
 import io.regent.metadata.znode.BadZnodeException;
@@ -12,6 +8,10 @@ import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.ThrottlesZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.Znode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

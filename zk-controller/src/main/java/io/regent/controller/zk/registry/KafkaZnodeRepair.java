@@ -1,12 +1,12 @@
 package io.regent.controller.zk.registry;
 
 import com.google.common.collect.Iterables;
-import io.regent.controller.zk.client.ZkSecurity;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.ZkSecurity;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

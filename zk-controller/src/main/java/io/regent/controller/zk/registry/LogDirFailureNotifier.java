@@ -1,8 +1,8 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.RetriedCall;
-import io.regent.controller.zk.client.ZkSession;
 import io.regent.metadata.znode.LogDirEventZnode;
+import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ZkSession;
 import org.apache.zookeeper.CreateMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

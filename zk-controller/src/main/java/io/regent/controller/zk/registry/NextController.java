@@ -1,12 +1,12 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerListingZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.Znode;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -1,9 +1,9 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.ZkSecurity;
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.ZkUnreachableException;
 import io.regent.metadata.znode.SilenceZnodes;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZkUnreachableException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalInt;

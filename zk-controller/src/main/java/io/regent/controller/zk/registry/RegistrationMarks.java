@@ -1,13 +1,13 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.Znode;
-import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ProcessLocksField;
 import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.Znode;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

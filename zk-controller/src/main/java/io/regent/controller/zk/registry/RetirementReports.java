@@ -1,14 +1,14 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.RetriedCall;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
-import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.RetirementReport;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.RetirementZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

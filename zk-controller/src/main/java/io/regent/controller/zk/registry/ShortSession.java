@@ -1,10 +1,10 @@
 package io.regent.controller.zk.registry;
 
 import com.google.common.base.Throwables;
-import io.regent.controller.zk.client.Curators;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkSettings;
-import io.regent.controller.zk.client.ZkUnreachableException;
+import io.regent.zk.client.Curators;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZkUnreachableException;
 import java.util.concurrent.TimeoutException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;

@@ -1,8 +1,5 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
@@ -10,6 +7,9 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.Znode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,5 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.SessionThread;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionId;
@@ -10,6 +7,9 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ProcessLocksField;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.zk.client.SessionThread;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.Znode;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.TermCountZnode;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.Znode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

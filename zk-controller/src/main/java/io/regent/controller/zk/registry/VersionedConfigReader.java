@@ -1,15 +1,15 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.RetriedCall;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,8 +2,6 @@ package io.regent.controller.zk.store;
 
 import io.regent.controller.event.Event;
 import io.regent.controller.event.ReadZnode;
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.store.ZnodeReader.Found;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.MinIsrOverrides;
@@ -17,6 +15,8 @@ import io.regent.metadata.znode.LogDirEventZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.PreferredElectionZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkHandle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,18 +1,18 @@
 package io.regent.controller.zk.store;
 
 import io.regent.controller.port.StoreEvent;
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.Retry;
-import io.regent.controller.zk.client.ZkFailure;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.Znode;
-import io.regent.controller.zk.client.ZnodeAcls;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerListingZnode;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.Retry;
+import io.regent.zk.client.ZkFailure;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.regent.controller.zk.store;
 
 import io.regent.controller.port.StoreEvent;
-import io.regent.controller.zk.client.ZkHandle;
 import io.regent.controller.zk.store.ZnodeReader.Found;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.zk.client.ZkHandle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.regent.controller.zk.store;
 
 import io.regent.controller.decision.Throttles;
 import io.regent.controller.decision.Write;
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.Znode;
-import io.regent.controller.zk.client.ZnodeAcls;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.Znode;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

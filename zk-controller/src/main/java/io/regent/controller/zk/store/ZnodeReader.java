@@ -2,11 +2,11 @@ package io.regent.controller.zk.store;
 
 import io.regent.controller.event.ReadZnode;
 import io.regent.controller.zk.cache.BadZnodes;
-import io.regent.controller.zk.client.Calls;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.Znode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.regent.controller.zk.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.event.Event.ObservedTopic;
-import io.regent.controller.zk.client.Znode;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.Znode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.zk.client.ZkFixture;
-import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZooKeeperSession;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.regent.controller.zk.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.zk.client.SessionThread;
-import io.regent.controller.zk.client.ZkFixture;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.ZkSettings;
+import io.regent.zk.client.SessionThread;
+import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.ZkSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

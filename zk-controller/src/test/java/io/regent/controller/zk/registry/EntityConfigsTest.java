@@ -3,11 +3,11 @@ package io.regent.controller.zk.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.controller.zk.client.LossyProxy;
-import io.regent.controller.zk.client.ZkFixture;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.zk.client.LossyProxy;
+import io.regent.zk.client.ZkFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
-import io.regent.controller.zk.client.WatchedZnode;
-import io.regent.controller.zk.client.ZkFixture;
-import io.regent.controller.zk.client.ZkHandle;
-import io.regent.controller.zk.client.ZkSession;
-import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.metadata.znode.SilenceZnodes;
+import io.regent.zk.client.WatchedZnode;
+import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.ZooKeeperSession;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -3,9 +3,9 @@ package io.regent.controller.zk.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.controller.zk.client.ZkFixture;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.zk.client.ZkFixture;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

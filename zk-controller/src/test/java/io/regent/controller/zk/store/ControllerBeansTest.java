@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.zk.client.ZkFixture;
+import io.regent.zk.client.ZkFixture;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Map;

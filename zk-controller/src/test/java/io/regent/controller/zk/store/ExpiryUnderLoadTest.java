@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.event.ControllerRequests.ElectionType;
 import io.regent.controller.loop.NotControllerException;
-import io.regent.controller.zk.client.ZkFixture;
+import io.regent.zk.client.ZkFixture;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

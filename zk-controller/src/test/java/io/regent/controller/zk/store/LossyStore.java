@@ -1,9 +1,9 @@
 package io.regent.controller.zk.store;
 
 import io.regent.controller.port.StoreEvent;
-import io.regent.controller.zk.client.LossyProxy;
-import io.regent.controller.zk.client.ZkFixture;
-import io.regent.controller.zk.client.ZooKeeperSession;
+import io.regent.zk.client.LossyProxy;
+import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZooKeeperSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 

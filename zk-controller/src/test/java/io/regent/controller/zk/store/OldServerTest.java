@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.event.Event;
 import io.regent.controller.port.StoreEvent;
-import io.regent.controller.zk.client.LossyProxy;
-import io.regent.controller.zk.client.ZkFixture;
-import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.zk.client.LossyProxy;
+import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZooKeeperSession;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

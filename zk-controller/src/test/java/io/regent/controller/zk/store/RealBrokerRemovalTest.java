@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.zk.client.RealZkEnvironment;
-import io.regent.controller.zk.client.ZkEnvironment;
+import io.regent.zk.client.RealZkEnvironment;
+import io.regent.zk.client.ZkEnvironment;
 
 class RealBrokerRemovalTest extends BrokerRemovalContract {
     @Override

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.zk.client.SimulatedZkEnvironment;
-import io.regent.controller.zk.client.ZkEnvironment;
+import io.regent.zk.client.SimulatedZkEnvironment;
+import io.regent.zk.client.ZkEnvironment;
 
 class SimulatedCoordinationStoreTest extends CoordinationStoreContract {
     @Override

@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.Term;
 import io.regent.controller.port.StoreEvent;
-import io.regent.controller.zk.client.LossyProxy;
-import io.regent.controller.zk.client.ZkFixture;
-import io.regent.controller.zk.client.ZooKeeperSession;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.LossyProxy;
+import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZooKeeperSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

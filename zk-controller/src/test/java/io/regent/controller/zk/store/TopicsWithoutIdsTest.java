@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.zk.client.ZkFixture;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.ZkFixture;
 import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.ZKUtil;

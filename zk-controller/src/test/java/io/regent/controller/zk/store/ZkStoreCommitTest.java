@@ -6,7 +6,7 @@ import io.regent.controller.Term;
 import io.regent.controller.decision.Write;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.StoreEvent;
-import io.regent.controller.zk.client.ZkFixture;
+import io.regent.zk.client.ZkFixture;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

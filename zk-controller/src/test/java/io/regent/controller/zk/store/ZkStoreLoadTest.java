@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.event.Event;
 import io.regent.controller.port.StoreEvent;
-import io.regent.controller.zk.client.ZkFixture;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
@@ -12,6 +11,7 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
+import io.regent.zk.client.ZkFixture;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

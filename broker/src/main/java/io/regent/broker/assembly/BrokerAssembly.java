@@ -1,0 +1,667 @@
+package io.regent.broker.assembly;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.NodeStarter;
+import io.regent.broker.RegentConfigs;
+import io.regent.broker.api.BrokerApis;
+import io.regent.broker.api.config.LogbackLoggers;
+import io.regent.broker.api.controller.ControllerOnlyHandler;
+import io.regent.broker.client.ControllerChannel;
+import io.regent.broker.client.OutgoingSecurity;
+import io.regent.broker.cluster.BrokerMetrics;
+import io.regent.broker.cluster.ClusterConnection;
+import io.regent.broker.cluster.InitialState;
+import io.regent.broker.cluster.StartupCalls;
+import io.regent.broker.cluster.ZooKeeperReachability;
+import io.regent.broker.cluster.controller.ControlledShutdownRequester;
+import io.regent.broker.cluster.controller.LocalControllerNode;
+import io.regent.broker.cluster.controller.LogDirFailureHandler;
+import io.regent.broker.cluster.controller.RemoteCluster;
+import io.regent.broker.cluster.feature.ClusterFeatureGate;
+import io.regent.broker.cluster.feature.FeatureMirror;
+import io.regent.broker.cluster.feature.FeatureUpdater;
+import io.regent.broker.cluster.feature.GroupsWithMembers;
+import io.regent.broker.cluster.feature.RetirementReporter;
+import io.regent.broker.cluster.feed.ConfigFeeds;
+import io.regent.broker.cluster.feed.TopicConfigFeed;
+import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.broker.cluster.insight.InterBrokerAccess;
+import io.regent.broker.cluster.insight.OperationsMetrics;
+import io.regent.broker.cluster.insight.OperationsMirror;
+import io.regent.broker.cluster.insight.RunningReassignments;
+import io.regent.broker.cluster.registration.AdvertisedAddressCheck;
+import io.regent.broker.cluster.registration.BrokerIdentity;
+import io.regent.broker.cluster.registration.LocalProcessEvidence;
+import io.regent.broker.cluster.registration.NodeRegistration;
+import io.regent.broker.cluster.store.ConsumerOffsetZnodes;
+import io.regent.broker.cluster.store.SharedStores;
+import io.regent.broker.cluster.store.ZkConfigStore;
+import io.regent.broker.config.ConfigStore;
+import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.config.DynamicKeys;
+import io.regent.broker.config.PluginClasses;
+import io.regent.broker.group.GroupContext;
+import io.regent.broker.group.GroupSettings;
+import io.regent.broker.group.LocalGroupCoordinator;
+import io.regent.broker.group.ReplicaOffsetsTopic;
+import io.regent.broker.lifecycle.Faults;
+import io.regent.broker.lifecycle.RunningNode;
+import io.regent.broker.lifecycle.ShutdownStack;
+import io.regent.broker.lifecycle.StoppableClock;
+import io.regent.broker.lifecycle.WatchedScheduler;
+import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.UnannouncedTopics;
+import io.regent.broker.network.RequestServer;
+import io.regent.broker.plugin.MetricReporters;
+import io.regent.broker.plugin.Policies;
+import io.regent.broker.plugin.SecurityProviders;
+import io.regent.broker.plugin.YammerReporters;
+import io.regent.broker.quota.CallbackMetadata;
+import io.regent.broker.quota.ClientQuotas;
+import io.regent.broker.replica.ReplicaSettings;
+import io.regent.broker.replica.TopicTraffic;
+import io.regent.broker.replica.control.AlterPartitionSender;
+import io.regent.broker.replica.control.ControllerEpochGuard;
+import io.regent.broker.replica.control.ReplicaManager;
+import io.regent.broker.security.acl.Authorizers;
+import io.regent.broker.security.tls.CertificateChecks;
+import io.regent.broker.security.tls.CertificateExpiry;
+import io.regent.broker.security.token.DelegationTokens;
+import io.regent.broker.txn.ProducerIds;
+import io.regent.broker.txn.TransactionCoordinator;
+import io.regent.common.EssentialThreads;
+import io.regent.common.MonotonicTime;
+import io.regent.controller.zk.registry.EntityConfigs;
+import io.regent.controller.zk.registry.LogDirFailureNotifier;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
+import io.regent.metadata.RegistrationMark;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Reconfigurable;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.replica.ReplicaSelector;
+import org.apache.kafka.common.utils.AppInfoParser;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.metadata.BrokerState;
+import org.apache.kafka.security.CredentialProvider;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.server.config.QuotaConfigs;
+import org.apache.kafka.server.config.ReplicationConfigs;
+import org.apache.kafka.server.config.ServerConfigs;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.apache.kafka.server.quota.ClientQuotaCallback;
+import org.apache.kafka.server.util.KafkaScheduler;
+
+/**
+ * Creates and starts the parts of a broker. Each step takes what it needs and returns what it makes.
+ *
+ * <p>Used once, by the thread that starts the broker. Each part is pushed on the {@link ShutdownStack} as it starts, so that a failed
+ * start stops everything again.
+ */
+public final class BrokerAssembly {
+    /** The service by which {@code BrokerServer} reaches this class. */
+    public static final class Starter implements NodeStarter {
+        @Override
+        public RunningNode start(BrokerConfig config, ShutdownStack parts, Consumer<String> fail) {
+            return new BrokerAssembly(config, parts, fail).start();
+        }
+    }
+
+    private record Storage(KafkaScheduler scheduler, TopicTraffic traffic, LogManager logs) {}
+
+    /** This node as a member of its cluster. It is not registered before the last step. */
+    private record Member(
+            ClusterConnection cluster,
+            BrokerRegistration registration,
+            NodeRegistration registrar,
+            OutgoingSecurity outgoing,
+            Optional<OutgoingSecurity> controlPlane,
+            BrokerMetrics metrics) {
+        /** For requests from and to the controller. */
+        OutgoingSecurity control() {
+            return controlPlane.orElse(outgoing);
+        }
+
+        int id() {
+            return registration.id();
+        }
+    }
+
+    private record Configuration(DynamicConfig dynamic, ConfigStore store, ConfigFeeds feeds) {
+        /** With the dynamic values. */
+        BrokerConfig current() {
+            return (BrokerConfig) dynamic.layers().effective();
+        }
+    }
+
+    private record Coordinators(LocalGroupCoordinator groups, TransactionCoordinator transactions) {}
+
+    private final BrokerConfig config;
+    private final ShutdownStack parts;
+    private final Consumer<String> fail;
+    private final MetadataCache metadata;
+    private final StoppableClock clock = new StoppableClock();
+
+    /** What SCRAM logins are checked against. It has all mechanisms, since a listener may be added at run time. */
+    private final CredentialProvider credentials = RequestServer.newCredentials();
+
+    /** If the wall clock were set back, the windows of rates would not end, and clients within their quotas would be throttled. */
+    private final Time sensorClock = new MonotonicTime(Time.SYSTEM);
+
+    /** @param fail is called with the reason when the broker cannot continue, by any thread */
+    private BrokerAssembly(BrokerConfig config, ShutdownStack parts, Consumer<String> fail) {
+        this.config = config.withBothIds();
+        this.parts = parts;
+        this.fail = fail;
+        this.metadata = config.hasBrokerRole() ? new MetadataCache() : MetadataCache.ofControllerOnlyNode();
+    }
+
+    /** Starts everything. Returns when the broker is registered and handles requests. */
+    private RunningNode start() {
+        // ZooKeeper is read in the background, while the server is created and the log directories are locked.
+        CompletableFuture<ClusterConnection> connecting = connectToZooKeeper();
+        CompletableFuture<InitialState> reading = connecting.thenCompose(cluster -> InitialState.read(config, cluster));
+        Policies policies = loadPlugins();
+        RequestServer server = parts.keep("listeners", new RequestServer(PartSettings.network(config)));
+        Storage storage = lockLogDirs();
+        InitialState initial = StartupCalls.await(reading);
+        ClusterConnection cluster = connecting.join();
+
+        FeatureMirror features = followFeatures(cluster);
+        int brokerId = BrokerIdentity.decide(config, cluster.znodes());
+        Configuration configuration = followConfig(brokerId, cluster, initial, storage);
+        bindListeners(server, configuration.current());
+        Metrics sensors = openSensors(server);
+        Member self = identify(brokerId, configuration.current(), cluster, server, storage, sensors);
+        DynamicListeners listeners = followListeners(self, configuration, server, storage, sensors);
+        // The controller reads the topics in the background, while the logs are opened.
+        LocalControllerNode controller = createController(self);
+        followQuotas(self, configuration, server, sensors);
+        Optional<Authorizer> authorizer = startAuthorizer(self, configuration, server, storage);
+        Optional<DelegationTokens> tokens = startTokens(storage);
+        ControllerChannel channel = openChannel("to-controller", self, self.control(), controller);
+        // As in Kafka, the request for a controlled shutdown does not use the control plane.
+        ControllerChannel shutdownChannel = self.controlPlane().isEmpty()
+                ? channel
+                : openChannel("shutdown-to-controller", self, self.outgoing(), controller);
+
+        OperationsMirror operations = followOperations(self, storage);
+        ZooKeeperReachability zooKeeper = parts.keep(
+                "ZooKeeper's reachability", new ZooKeeperReachability(cluster.session(), operations::stalledSinceMs));
+        // The admin endpoint already serves while the logs are recovered, before there are coordinators.
+        CompletableFuture<Coordinators> coordinating = new CompletableFuture<>();
+        new AdminListener(config, parts, storage.scheduler())
+                .serve(() -> insight(
+                        self, controller, channel, sensors, coordinating, operations, zooKeeper, configuration));
+        ReplicaManager replicas = startReplicas(self, controller, storage, configuration, sensors);
+        RemoteCluster remote = remoteCluster(self, channel, configuration);
+        UnannouncedTopics unannounced = new UnannouncedTopics(metadata, initial.topics());
+        Coordinators coordinators = startCoordinators(
+                self, initial, replicas, remote, sensors, new GroupContext(metadata, unannounced, authorizer));
+        followGroupSettings(configuration, coordinators.groups().settings());
+        coordinating.complete(coordinators);
+        parts.push(
+                "conversion of groups",
+                new RetirementReporter(brokerId, cluster.session(), features, coordinators.groups()));
+
+        BrokerApis apis = new BrokerApis(
+                configuration.dynamic(),
+                new BrokerApis.Identity(self.id(), cluster.clusterId()),
+                new BrokerApis.Components(
+                        storage.logs(),
+                        replicas,
+                        coordinators.groups(),
+                        coordinators.transactions(),
+                        metadata,
+                        unannounced,
+                        authorizer,
+                        tokens,
+                        new ClusterFeatureGate(
+                                features, channel, config.getBoolean(RegentConfigs.FEATURES_AUTO_ENABLE_CONFIG)),
+                        startFeatureUpdates(self, features, controller)),
+                controller,
+                remote,
+                new LogbackLoggers(),
+                policies);
+        parts.push("fetch sessions", apis);
+        Faults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
+        orderShutdown(self, server, controller, faults);
+        registerAndServe(self, storage, server, listeners, controller, apis);
+        checkAdvertisedAddress(self, configuration.current(), server);
+        startHealing(self, controller);
+        startReporters(self, configuration, sensors);
+        Runnable controlledShutdown = () -> handOverLeaders(self, replicas, shutdownChannel);
+        return new RunningNode(
+                self.id(),
+                self.registrar()::advertised,
+                metadata,
+                controller::controllerId,
+                channel::send,
+                self.metrics()::become,
+                controlledShutdown,
+                faults);
+    }
+
+    private CompletableFuture<ClusterConnection> connectToZooKeeper() {
+        CompletableFuture<ClusterConnection> connecting = CompletableFuture.supplyAsync(
+                () -> ClusterConnection.open(config),
+                task -> Thread.ofPlatform().daemon().name("startup-zookeeper").start(task));
+        parts.push("ZooKeeper session", () -> {
+            var unused = connecting.thenAccept(cluster -> cluster.connection().close());
+        });
+        return connecting;
+    }
+
+    /** Comes before the registration, so that each new session reads the features before this broker can lead. */
+    private FeatureMirror followFeatures(ClusterConnection cluster) {
+        FeatureMirror features = parts.keep("features", new FeatureMirror(cluster.session()));
+        features.start(fail);
+        return features;
+    }
+
+    private FeatureUpdater startFeatureUpdates(Member self, FeatureMirror features, LocalControllerNode controller) {
+        GroupsWithMembers groups =
+                new GroupsWithMembers(brokerAccess(self, controller), startExecutor("feature-checks"));
+        return parts.keep("feature updates", new FeatureUpdater(self.cluster(), features, controller, groups));
+    }
+
+    private Policies loadPlugins() {
+        SecurityProviders.install(config);
+        return parts.keep("policies", new Policies(config));
+    }
+
+    /** Comes after the dynamic configuration, which may replace listeners and stores, and before the registration, which relies on the ports. */
+    private void bindListeners(RequestServer server, BrokerConfig current) {
+        DynamicListeners.report(CertificateChecks.of(current, Instant.now()));
+        server.authenticateWith(credentials);
+        server.bind(PartSettings.network(current));
+    }
+
+    private DynamicListeners followListeners(
+            Member self, Configuration configuration, RequestServer server, Storage storage, Metrics sensors) {
+        CertificateExpiry expiry = new CertificateExpiry(sensors, InstantSource.system());
+        expiry.start(storage.scheduler(), self.cluster().connection().settings().security()::certificates);
+        List<OutgoingSecurity> outgoing = Stream.concat(Stream.of(self.outgoing()), self.controlPlane().stream())
+                .toList();
+        DynamicListeners listeners =
+                new DynamicListeners(configuration.current(), server, outgoing, self.registrar(), expiry);
+        configuration.dynamic().addListener(listeners);
+        if (!config.hasBrokerRole()) {
+            listeners.followFiles(storage.scheduler());
+        }
+        return listeners;
+    }
+
+    private Storage lockLogDirs() {
+        KafkaScheduler scheduler = new WatchedScheduler(config.getInt(ServerConfigs.BACKGROUND_THREADS_CONFIG));
+        scheduler.startup();
+        parts.push("scheduler", scheduler::shutdown);
+        TopicTraffic traffic = parts.keep("topic metrics", new TopicTraffic());
+        LogManager logs = new LogManager(PartSettings.logs(config, config), clock, scheduler, traffic);
+        parts.push("logs", logs);
+        return new Storage(scheduler, traffic, logs);
+    }
+
+    /** All parts share one registry, since each instance registers a bean with the same name. */
+    private Metrics openSensors(RequestServer server) {
+        Metrics sensors = parts.keep("sensors", MetricReporters.newSensors(config, sensorClock));
+        server.measureIn(sensors);
+        return sensors;
+    }
+
+    private Member identify(
+            int brokerId,
+            BrokerConfig current,
+            ClusterConnection cluster,
+            RequestServer server,
+            Storage storage,
+            Metrics sensors) {
+        storage.logs().claim(brokerId, cluster.clusterId());
+        BrokerRegistration registration = BrokerIdentity.registration(brokerId, current, server::boundPort);
+        BrokerMetrics metrics =
+                parts.keep("broker metrics", new BrokerMetrics(cluster.clusterId(), cluster.connection()));
+        String id = Integer.toString(brokerId);
+        AppInfoParser.registerAppInfo("kafka.server", id, sensors, Time.SYSTEM.milliseconds());
+        parts.push("app-info bean", () -> AppInfoParser.unregisterAppInfo("kafka.server", id, sensors));
+        OutgoingSecurity outgoing = parts.keep("outgoing security", OutgoingSecurity.of(current));
+        Optional<OutgoingSecurity> controlPlane = config.controlPlaneListenerName()
+                .map(name -> parts.keep("control plane security", OutgoingSecurity.of(current, name)));
+        LocalProcessEvidence evidence = new LocalProcessEvidence(
+                config.interBrokerListenerName().value(),
+                server.boundAddress(config.interBrokerListenerName()),
+                storage.logs().lockFiles());
+        return new Member(
+                cluster,
+                registration,
+                new NodeRegistration(config, cluster, evidence),
+                outgoing,
+                controlPlane,
+                metrics);
+    }
+
+    private LocalControllerNode createController(Member self) {
+        LocalControllerNode controller = LocalControllerNode.create(
+                config,
+                self.cluster(),
+                self.registrar(),
+                metadata,
+                self.registration(),
+                self.outgoing(),
+                self.control());
+        parts.push("controller", controller);
+        // A node that stayed would give clients old metadata, and write configurations that KRaft does not see.
+        var unused = controller.replacedByKRaft().thenAccept(fail);
+        return controller;
+    }
+
+    private Configuration followConfig(int brokerId, ClusterConnection cluster, InitialState initial, Storage storage) {
+        ExecutorService changes = startExecutor("config-changes");
+        ConfigStore store = new ZkConfigStore(new EntityConfigs(cluster.session()), changes);
+        DynamicConfig dynamic = new DynamicConfig(config, new DynamicKeys(BrokerConfig.definitions()), config::with);
+        ConfigFeeds feeds = new ConfigFeeds(cluster, initial, changes);
+        feeds.encryptPasswordsAgain(brokerId, dynamic.passwords(), store);
+        feeds.brokerSettings(brokerId, dynamic);
+        PartSettings.follow(config, dynamic, storage.scheduler(), storage.logs());
+        return new Configuration(dynamic, store, feeds);
+    }
+
+    private ExecutorService startExecutor(String threadName) {
+        ExecutorService executor = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name(threadName).factory());
+        parts.push("thread " + threadName, executor::shutdownNow);
+        return executor;
+    }
+
+    private void followQuotas(Member self, Configuration configuration, RequestServer server, Metrics sensors) {
+        Optional<ClientQuotaCallback> callback =
+                PluginClasses.all(config, QuotaConfigs.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG, ClientQuotaCallback.class)
+                        .stream()
+                        .findFirst();
+        callback.ifPresent(plugin -> {
+            parts.push("quota callback", plugin::close);
+            if (plugin instanceof Reconfigurable reconfigurable) {
+                configuration.dynamic().addPlugin(reconfigurable);
+            }
+            metadata.addListener(
+                    new CallbackMetadata(plugin, self.cluster().clusterId(), config.interBrokerListenerName()));
+        });
+        ClientQuotas quotas = new ClientQuotas(sensors, sensorClock, config, callback);
+        configuration.feeds().clients(quotas, credentials);
+        server.limitTraffic(quotas);
+    }
+
+    /** Returns when the ACLs are loaded. It comes before the logs, so that a wrong setting shows before a long recovery. */
+    private Optional<Authorizer> startAuthorizer(
+            Member self, Configuration configuration, RequestServer server, Storage storage) {
+        Optional<Authorizer> authorizer = Authorizers.start(
+                configuration.dynamic(),
+                Authorizers.Server.of(
+                        self.cluster().clusterId(), self.registration(), config.interBrokerListenerName()),
+                () -> SharedStores.ofAcls(config),
+                storage.scheduler());
+        authorizer.ifPresent(started -> server.authorizeWith(parts.keep("authorizer", started)));
+        return authorizer;
+    }
+
+    private Optional<DelegationTokens> startTokens(Storage storage) {
+        return DelegationTokens.start(
+                        config,
+                        () -> SharedStores.ofTokens(config),
+                        credentials.tokenCache,
+                        storage.scheduler(),
+                        Time.SYSTEM)
+                .map(started -> parts.keep("delegation tokens", started));
+    }
+
+    private ControllerChannel openChannel(
+            String name, Member self, OutgoingSecurity security, LocalControllerNode controller) {
+        ControllerChannel channel = new ControllerChannel(
+                "broker-" + self.id() + "-" + name,
+                security,
+                () -> controller.activeController(security.listener()),
+                config.controllerSocketTimeoutMs(),
+                clock);
+        channel.start();
+        parts.push("channel " + name, channel);
+        metadata.addListener((now, deleted) -> channel.controllerChanged());
+        return channel;
+    }
+
+    private OperationsMirror followOperations(Member self, Storage storage) {
+        OperationsMirror mirror = new OperationsMirror(self.cluster());
+        Future<?> reads = storage.scheduler().schedule("operations", mirror::refresh, 0, OperationsMirror.REFRESH_MS);
+        parts.push("reads of operations", () -> reads.cancel(false));
+        parts.push("metrics of operations", new OperationsMetrics(mirror));
+        return mirror;
+    }
+
+    private BrokerInsight insight(
+            Member self,
+            LocalControllerNode controller,
+            ControllerChannel channel,
+            Metrics sensors,
+            CompletableFuture<Coordinators> coordinating,
+            OperationsMirror operations,
+            ZooKeeperReachability zooKeeper,
+            Configuration configuration) {
+        RunningReassignments reassignments = new RunningReassignments(self.id(), self.outgoing(), channel, metadata);
+        parts.push("client for reassignments", reassignments);
+        return new BrokerInsight(
+                self.id(),
+                self.cluster().clusterId(),
+                self.registration().endpoints().stream().map(Endpoint::host).collect(Collectors.toSet()),
+                () -> self.metrics().state() == BrokerState.RUNNING,
+                config.interBrokerListenerName(),
+                metadata,
+                controller.insight(self.cluster()),
+                sensors,
+                reassignments::read,
+                () -> coordinating.isDone()
+                        ? coordinating.join().transactions().requests().open()
+                        : CompletableFuture.failedFuture(new IllegalStateException("the coordinator has not started")),
+                operations::read,
+                operations::lowerRates,
+                zooKeeper::unreachableSinceMs,
+                configuration.feeds().allTopicSettings(metadata, configuration.dynamic()),
+                brokerAccess(self, controller));
+    }
+
+    private InterBrokerAccess brokerAccess(Member self, LocalControllerNode controller) {
+        return new InterBrokerAccess(
+                self.id(),
+                self.outgoing(),
+                self.cluster().znodes(),
+                () -> config.hasBrokerRole() || controller.isActive());
+    }
+
+    private ReplicaManager startReplicas(
+            Member self,
+            LocalControllerNode controller,
+            Storage storage,
+            Configuration configuration,
+            Metrics sensors) {
+        ExecutorService epochChecks = startExecutor("controller-epoch-checks");
+        NodeRegistration registrar = self.registrar();
+        AlterPartitionSender isrChanges = new AlterPartitionSender(
+                self.id(), registrar::epoch, openChannel("isr-changes", self, self.control(), controller));
+        ReplicaManager replicas = new ReplicaManager(
+                ReplicaSettings.of(
+                        config, self.id(), self.outgoing(), config.logDirs().size()),
+                new ReplicaManager.Environment(
+                        clock,
+                        storage.logs(),
+                        metadata,
+                        isrChanges,
+                        registrar::epoch,
+                        registrar::allowsWrites,
+                        storage.scheduler(),
+                        sensors,
+                        storage.traffic(),
+                        PluginClasses.one(
+                                config, ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG, ReplicaSelector.class)),
+                new ControllerEpochGuard(
+                        controller::knownEpoch, self.cluster().znodes()::controllerEpoch, epochChecks));
+        PartSettings.follow(configuration.dynamic(), replicas);
+        self.metrics().become(BrokerState.RECOVERY);
+        loadLogs(self, storage, configuration.feeds(), replicas);
+        replicas.startup();
+        parts.push("replicas", replicas);
+        // Kafka's timer starts the thread that expires delayed requests.
+        EssentialThreads.current().watchStarted("replica-delayed-", () -> true);
+        return replicas;
+    }
+
+    /** Opens the logs with their topics' configuration, which is updated from then on. */
+    private void loadLogs(Member self, Storage storage, ConfigFeeds feeds, ReplicaManager replicas) {
+        LogManager logs = storage.logs();
+        TopicConfigFeed topicConfigs = feeds.topicSettings(logs);
+        LogDirFailureNotifier notifier =
+                new LogDirFailureNotifier(self.cluster().session(), self.id());
+        logs.startup(
+                topicConfigs::forFoundLog,
+                new LogDirFailureHandler(
+                        replicas.logDirFailureListener(),
+                        notifier::announce,
+                        () -> fail.accept("all log directories have failed: "
+                                + config.logDirs().stream().map(Path::toString).collect(Collectors.joining(", ")))));
+        logs.setTopicOverrides(topicConfigs::forNewLog);
+        logs.setBrokerEpoch(self.registrar()::epoch);
+        feeds.start(storage.scheduler());
+    }
+
+    private RemoteCluster remoteCluster(Member self, ControllerChannel channel, Configuration configuration) {
+        return new RemoteCluster(
+                self.id(),
+                self.registrar()::epoch,
+                channel,
+                configuration.store(),
+                new ConsumerOffsetZnodes(self.cluster().session()),
+                config.requestTimeoutMs());
+    }
+
+    private void followGroupSettings(Configuration configuration, GroupSettings settings) {
+        configuration.dynamic().addListener(settings);
+        if (config.hasBrokerRole()) {
+            configuration.feeds().groupSettings(settings);
+        }
+    }
+
+    private Coordinators startCoordinators(
+            Member self,
+            InitialState initial,
+            ReplicaManager replicas,
+            RemoteCluster remote,
+            Metrics sensors,
+            GroupContext context) {
+        LocalGroupCoordinator groups = new LocalGroupCoordinator(
+                self.id(),
+                config,
+                new ReplicaOffsetsTopic(replicas.partitions(), replicas.appends()),
+                sensors,
+                KafkaYammerMetrics.defaultRegistry(),
+                context);
+        parts.push("group coordinator", groups);
+        // Kafka's classes start the threads of the coordinator's events and of its timer.
+        EssentialThreads.current().watchStarted("group-coordinator-", () -> true);
+        groups.start(initial::groupPartitions);
+        replicas.leadershipListeners().add(groups);
+        metadata.addListener((now, deleted) -> groups.onPartitionsDeleted(List.copyOf(deleted)));
+
+        TransactionCoordinator transactions = new TransactionCoordinator(
+                config,
+                new TransactionCoordinator.Environment(
+                        self.id(),
+                        self.outgoing(),
+                        initial.transactionPartitions(),
+                        replicas,
+                        metadata,
+                        groups.requests(),
+                        new ProducerIds(remote::reserveProducerIds),
+                        topic -> self.cluster().znodes().remainingPartitions(topic, config.deleteTopicEnable())));
+        parts.push("transaction coordinator", transactions);
+        transactions.start();
+        replicas.leadershipListeners().add(transactions);
+        return new Coordinators(groups, transactions);
+    }
+
+    /**
+     * Two parts that started early must stop early too. The controller resigns first, so that another node takes over at once. Then
+     * the listeners close, before the parts that requests need.
+     */
+    private void orderShutdown(Member self, RequestServer server, LocalControllerNode controller, Faults faults) {
+        parts.moveToTop(server);
+        parts.push("wait for peers", () -> {
+            if (!faults.isCutOff()) {
+                self.registrar().waitForPeers();
+            }
+        });
+        parts.moveToTop(controller);
+    }
+
+    private void registerAndServe(
+            Member self,
+            Storage storage,
+            RequestServer server,
+            DynamicListeners listeners,
+            LocalControllerNode controller,
+            BrokerApis apis) {
+        // The controller's requests contain the broker epoch, so this broker must know it before it handles them.
+        RegistrationMark mark = new RegistrationMark(storage.logs().previousBrokerEpoch());
+        self.registrar().register(self.registration().withMark(mark));
+        // The listeners may have changed while the logs were recovered.
+        listeners.advertise();
+        // Peers notice when the listeners close. The registration must be gone by then, or they declare this broker
+        // dead.
+        parts.push("registration", self.registrar());
+        controller.start();
+        server.serve(config.hasBrokerRole() ? apis.router() : new ControllerOnlyHandler(apis.router(), controller));
+        self.metrics().become(BrokerState.RUNNING);
+    }
+
+    private void checkAdvertisedAddress(Member self, BrokerConfig current, RequestServer server) {
+        for (OutgoingSecurity security :
+                Stream.of(self.outgoing(), self.control()).distinct().toList()) {
+            self.registration()
+                    .endpoint(security.listener().value())
+                    .ifPresent(advertised -> parts.keep(
+                                    "check of the address of " + advertised.listener(),
+                                    new AdvertisedAddressCheck(
+                                            current, self.id(), self.cluster().clusterId(), security))
+                            .start(advertised, server.boundPort(security.listener())));
+        }
+    }
+
+    private void startHealing(Member self, LocalControllerNode controller) {
+        if (config.hasControllerRole()) {
+            parts.keep("healing", controller.healer(LocalControllerNode.healingSettings(config), self.cluster()))
+                    .start();
+        }
+    }
+
+    /** Comes last, since some reporters are clients of their own broker. */
+    private void startReporters(Member self, Configuration configuration, Metrics sensors) {
+        MetricReporters.start(
+                configuration.dynamic(), sensors, self.id(), self.cluster().clusterId());
+        parts.push(
+                "metrics reporters", new YammerReporters(config, self.cluster().clusterId()));
+    }
+
+    private void handOverLeaders(Member self, ReplicaManager replicas, ControllerChannel channel) {
+        replicas.prepareShutdown();
+        new ControlledShutdownRequester(
+                        self.id(), config, self.registrar()::epoch, channel, self.cluster()::isConnected)
+                .run();
+    }
+}

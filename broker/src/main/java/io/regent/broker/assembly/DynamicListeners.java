@@ -1,0 +1,196 @@
+package io.regent.broker.assembly;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.ListenerConfig;
+import io.regent.broker.client.OutgoingSecurity;
+import io.regent.broker.cluster.registration.BrokerIdentity;
+import io.regent.broker.cluster.registration.NodeRegistration;
+import io.regent.broker.config.ConfigLayers;
+import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.network.RequestServer;
+import io.regent.broker.security.tls.CertificateChecks;
+import io.regent.broker.security.tls.CertificateChecks.Finding;
+import io.regent.broker.security.tls.CertificateExpiry;
+import io.regent.broker.security.tls.ListenerStores;
+import io.regent.broker.security.tls.TlsContext;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.server.util.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies dynamic configuration to the listeners: opens and closes them, renews their stores, and keeps the registration current.
+ * Thread-safe; its methods read files and bind ports.
+ */
+final class DynamicListeners implements DynamicConfig.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(DynamicListeners.class);
+
+    /** A check only reads the modification times of the files. */
+    private static final long FILE_CHECK_INTERVAL_MS = 5_000;
+
+    private final RequestServer server;
+    private final List<OutgoingSecurity> outgoing;
+    private final NodeRegistration registration;
+    private final CertificateExpiry expiry;
+    private BrokerConfig applied;
+
+    /** Why the changed files of a listener were last refused, so that each reason is logged once. */
+    private final Map<ListenerName, String> refusals = new HashMap<>();
+
+    /** @param atStart the configuration with which the server and the outgoing connections were set up */
+    DynamicListeners(
+            BrokerConfig atStart,
+            RequestServer server,
+            List<OutgoingSecurity> outgoing,
+            NodeRegistration registration,
+            CertificateExpiry expiry) {
+        this.applied = atStart;
+        this.server = server;
+        this.outgoing = outgoing;
+        this.registration = registration;
+        this.expiry = expiry;
+    }
+
+    /**
+     * Logs the findings that are warnings.
+     *
+     * @throws ConfigException with the fatal ones
+     */
+    static void report(List<Finding> findings) {
+        findings.stream().filter(finding -> !finding.fatal()).forEach(finding -> LOG.warn("{}", finding.message()));
+        refuseFatal(findings);
+    }
+
+    private static void refuseFatal(List<Finding> findings) {
+        List<String> fatal =
+                findings.stream().filter(Finding::fatal).map(Finding::message).toList();
+        if (!fatal.isEmpty()) {
+            throw new ConfigException(String.join("; ", fatal));
+        }
+    }
+
+    @Override
+    public synchronized void validate(AbstractConfig proposed) {
+        ListenerChanges changes = new ListenerChanges(applied, (BrokerConfig) proposed);
+        changes.check();
+        withTls(changes.next(), changes.opened()).forEach(stores -> refuseFatal(findings(stores)));
+        forKeptTls(changes, changes::changesStores, (stores, tls) -> tls.validateRenewal(stores.values()));
+        if (!changes.opened().isEmpty()) {
+            server.validate(PartSettings.network(changes.next()));
+        }
+    }
+
+    @Override
+    public synchronized void reloadFiles(AbstractConfig proposed) {
+        ListenerChanges changes = new ListenerChanges(applied, (BrokerConfig) proposed);
+        forKeptTls(changes, name -> !changes.changesStores(name), this::renew);
+    }
+
+    @Override
+    public synchronized void configured(ConfigLayers now) {
+        ListenerChanges changes = new ListenerChanges(applied, (BrokerConfig) now.effective());
+        applied = changes.next();
+        server.reconfigure(PartSettings.network(applied));
+        advertise();
+        watchCertificates();
+        changes.kept().forEach(endpoint -> logDeferred(changes, ListenerConfig.nameOf(endpoint)));
+        forKeptTls(changes, changes::changesStores, this::renew);
+        withTls(applied, changes.opened()).forEach(stores -> report(findings(stores)));
+    }
+
+    /** Renews stores whenever their files change. A standby controller-only node is in no metadata, so no request can tell it to. */
+    void followFiles(Scheduler scheduler) {
+        var unused = scheduler.schedule(
+                "store-files", this::reloadChangedFiles, FILE_CHECK_INTERVAL_MS, FILE_CHECK_INTERVAL_MS);
+    }
+
+    private synchronized void reloadChangedFiles() {
+        for (ListenerStores stores : ListenerStores.of(applied)) {
+            try {
+                forKeptTls(new ListenerChanges(applied, applied), stores.name()::equals, this::renew);
+                refusals.remove(stores.name());
+            } catch (ConfigException e) {
+                if (!e.getMessage().equals(refusals.put(stores.name(), e.getMessage()))) {
+                    LOG.warn("A store has changed, but the previous one stays in use. {}", e.getMessage());
+                }
+            }
+        }
+    }
+
+    /** Puts the listeners that are open into the registration. */
+    synchronized void advertise() {
+        List<Endpoint> open = applied.advertisedListeners().stream()
+                .filter(endpoint -> server.isBound(ListenerConfig.nameOf(endpoint)))
+                .toList();
+        registration.advertise(BrokerIdentity.endpoints(open, server::boundPort));
+    }
+
+    private static void logDeferred(ListenerChanges changes, ListenerName listener) {
+        Set<String> keys = changes.deferredKeys(listener);
+        if (!keys.isEmpty()) {
+            LOG.warn(
+                    "Listener {} is open already, so the change of {} applies from the next start",
+                    listener.value(),
+                    keys);
+        }
+    }
+
+    private void renew(ListenerStores stores, TlsContext tls) {
+        if (!tls.renew(stores.values())) {
+            return;
+        }
+        watchCertificates();
+        outgoing.stream()
+                .filter(each -> each.listener().equals(stores.name()))
+                .forEach(each -> each.renewStores(stores.config()));
+        LOG.info(
+                "Listener {} uses its renewed stores for new connections",
+                stores.name().value());
+        report(findings(stores));
+    }
+
+    /** @throws ConfigException that names the keys and files, if the action fails */
+    private void forKeptTls(
+            ListenerChanges changes, Predicate<ListenerName> chosen, BiConsumer<ListenerStores, TlsContext> action) {
+        for (ListenerStores stores : withTls(changes.next(), changes.kept())) {
+            try {
+                server.tls(stores.name())
+                        .filter(tls -> chosen.test(stores.name()))
+                        .ifPresent(tls -> action.accept(stores, tls));
+            } catch (KafkaException refused) {
+                refuseFatal(findings(stores));
+                throw new ConfigException("Listener " + stores.name().value() + " keeps its stores, since "
+                        + stores.describe() + " cannot replace them: " + refused.getMessage());
+            }
+        }
+    }
+
+    private void watchCertificates() {
+        Map<ListenerStores, TlsContext> inUse = new HashMap<>();
+        ListenerStores.of(applied)
+                .forEach(stores -> server.tls(stores.name()).ifPresent(tls -> inUse.put(stores, tls)));
+        expiry.watch(inUse);
+    }
+
+    private static List<ListenerStores> withTls(BrokerConfig config, List<Endpoint> among) {
+        List<ListenerName> names = among.stream().map(ListenerConfig::nameOf).toList();
+        return ListenerStores.of(config).stream()
+                .filter(stores -> names.contains(stores.name()))
+                .toList();
+    }
+
+    private static List<Finding> findings(ListenerStores stores) {
+        return CertificateChecks.of(stores, Instant.now());
+    }
+}

@@ -1,0 +1,127 @@
+package io.regent.broker.cluster.controller;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.client.ControllerChannel;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.common.message.ControlledShutdownRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ControlledShutdownRequest;
+import org.apache.kafka.common.requests.ControlledShutdownResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the controller for a controlled shutdown, so that other brokers lead this broker's partitions before it stops.
+ *
+ * <p>Called once, by the thread that shuts the broker down. It gives up after a limited time: a broker must be able
+ * to stop even if ZooKeeper or the controller cannot be reached (KAFKA-9189).
+ */
+public final class ControlledShutdownRequester {
+    private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdownRequester.class);
+    /** Longer than a new controller needs to take over and respond. After this timeout the request is repeated. */
+    private static final long ATTEMPT_TIMEOUT_MS = 10_000;
+
+    private static final long CONNECTION_CHECK_MS = 200;
+
+    /** Time for clients to learn the new leaders from this broker and reach them, before a controller failover adds load. */
+    private static final long HANDOVER_MS = 300;
+
+    private final int brokerId;
+    private final BrokerConfig config;
+    private final LongSupplier brokerEpoch;
+    private final ControllerChannel channel;
+    private final BooleanSupplier zookeeperConnected;
+
+    public ControlledShutdownRequester(
+            int brokerId,
+            BrokerConfig config,
+            LongSupplier brokerEpoch,
+            ControllerChannel channel,
+            BooleanSupplier zookeeperConnected) {
+        this.brokerId = brokerId;
+        this.config = config;
+        this.brokerEpoch = brokerEpoch;
+        this.channel = channel;
+        this.zookeeperConnected = zookeeperConnected;
+    }
+
+    public void run() {
+        int attempts = config.controlledShutdownMaxRetries();
+        for (int left = attempts; left > 0; left--) {
+            if (!zookeeperConnected.getAsBoolean()) {
+                LOG.warn("Skipping the controlled shutdown: ZooKeeper is unreachable, so no leader can be moved");
+                return;
+            }
+            if (attempt()) {
+                pause(HANDOVER_MS);
+                return;
+            }
+            if (left > 1 && zookeeperConnected.getAsBoolean() && !pause(config.controlledShutdownRetryBackoffMs())) {
+                return;
+            }
+        }
+        LOG.warn("Controlled shutdown did not move all leaders in {} attempts; shutting down anyway", attempts);
+    }
+
+    private boolean attempt() {
+        ControlledShutdownRequest.Builder request = new ControlledShutdownRequest.Builder(
+                new ControlledShutdownRequestData().setBrokerId(brokerId).setBrokerEpoch(brokerEpoch.getAsLong()),
+                ApiKeys.CONTROLLED_SHUTDOWN.latestVersion());
+        try {
+            ControlledShutdownResponse response = (ControlledShutdownResponse)
+                    whileConnected(channel.send(request, ATTEMPT_TIMEOUT_MS)).responseBody();
+            int remaining = response.data().remainingPartitions().size();
+            if (response.error() == Errors.NONE && remaining == 0) {
+                LOG.info("The controller has moved all leaders away");
+                return true;
+            }
+            LOG.info(
+                    "Controlled shutdown is incomplete (error {}): this broker still leads {} partitions",
+                    response.error(),
+                    remaining);
+        } catch (ExecutionException e) {
+            LOG.info("The controlled shutdown request failed: {}", e.getCause().toString());
+        } catch (CancellationException e) {
+            LOG.info("Abandoned the controlled shutdown request, because the connection to ZooKeeper was lost");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    /**
+     * Waits for the response.
+     *
+     * @throws CancellationException when the connection to ZooKeeper is lost first
+     */
+    private ClientResponse whileConnected(CompletableFuture<ClientResponse> response)
+            throws ExecutionException, InterruptedException {
+        while (zookeeperConnected.getAsBoolean()) {
+            try {
+                return response.get(CONNECTION_CHECK_MS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                LOG.trace("Still waiting for the controlled shutdown response", e);
+            }
+        }
+        response.cancel(false);
+        return response.get();
+    }
+
+    private static boolean pause(long pauseMs) {
+        try {
+            TimeUnit.MILLISECONDS.sleep(pauseMs);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.regent.broker.cluster.controller;
+
+import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.controller.MinIsr;
+import io.regent.controller.fitness.Finding;
+import io.regent.controller.loop.ControllerNode;
+import io.regent.controller.loop.NoticedDeath;
+import io.regent.controller.loop.PastTerm;
+import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.metadata.znode.ControllerZnode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** What this node knows of the controller, from its local controller and from ZooKeeper. Any thread. */
+record KnownController(ControllerNode node, ClusterZnodes znodes) implements BrokerInsight.ControllerInsight {
+    @Override
+    public int epoch() {
+        return node.knownControllerEpoch();
+    }
+
+    @Override
+    public CompletableFuture<Optional<ControllerZnode.Content>> active() {
+        return znodes.controller();
+    }
+
+    @Override
+    public List<PastTerm> terms() {
+        return node.history().terms();
+    }
+
+    @Override
+    public List<NoticedDeath> deaths() {
+        return node.history().deaths();
+    }
+
+    @Override
+    public Set<Integer> suspected() {
+        return node.status().suspected();
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return node.status().findings();
+    }
+
+    @Override
+    public Set<Integer> withUncappedMinIsr() {
+        return node.status().withUncappedMinIsr();
+    }
+
+    @Override
+    public Map<Integer, Integer> defaultMinIsr() {
+        return MinIsr.defaults(node.status().image());
+    }
+}

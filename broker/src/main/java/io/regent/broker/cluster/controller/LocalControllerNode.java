@@ -1,0 +1,288 @@
+package io.regent.broker.cluster.controller;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.RegentConfigs;
+import io.regent.broker.StartupException;
+import io.regent.broker.api.controller.LocalController;
+import io.regent.broker.cluster.ClusterConnection;
+import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.broker.cluster.registration.NodeRegistration;
+import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.controller.ControllerSettings;
+import io.regent.controller.detect.HeartbeatTimeouts;
+import io.regent.controller.detect.SocketPeerWatch;
+import io.regent.controller.event.ControllerResponse;
+import io.regent.controller.event.Event;
+import io.regent.controller.healing.HealingSettings;
+import io.regent.controller.link.BrokerChannels;
+import io.regent.controller.link.JitWarmUp;
+import io.regent.controller.link.SimulatedTakeover;
+import io.regent.controller.loop.Candidacy;
+import io.regent.controller.loop.ControllerNode;
+import io.regent.controller.loop.LoopStatus;
+import io.regent.controller.loop.NodeSettings;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.transport.ConnectionSecurity;
+import io.regent.controller.transport.Connector;
+import io.regent.controller.transport.HostResolver;
+import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.zk.healing.Healer;
+import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.store.CommitWarmup;
+import io.regent.controller.zk.store.ZkStore;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ProtocolLevel;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.network.SocketServerConfigs;
+import org.apache.kafka.server.common.MetadataVersion;
+
+/**
+ * This broker's own controller, and the address of the active one.
+ *
+ * <p>Thread-safe; no call blocks.
+ */
+public final class LocalControllerNode implements LocalController, AutoCloseable {
+    /** The system property that disables the JIT warm-up, for benchmarks and tests. */
+    private static final String NO_WARM_UP = "regent.no.warm.up";
+
+    private final ControllerNode node;
+    private final Consumer<Runnable> networkThreads;
+    private final Optional<JitWarmUp> warmUp;
+    private final MetadataCache metadata;
+    private final Function<ListenerName, Node> self;
+
+    /**
+     * @param networkThreads runs a task on every thread that talks to other nodes
+     * @param warmUp compiles what a takeover runs; empty on a node that never becomes the controller
+     * @param self this broker on a listener, which it knows before the controller has announced it
+     */
+    private LocalControllerNode(
+            ControllerNode node,
+            Consumer<Runnable> networkThreads,
+            Optional<JitWarmUp> warmUp,
+            MetadataCache metadata,
+            Function<ListenerName, Node> self) {
+        this.node = node;
+        this.networkThreads = networkThreads;
+        this.warmUp = warmUp;
+        this.metadata = metadata;
+        this.self = self;
+    }
+
+    /**
+     * Creates the controller over this node's ZooKeeper session. It reads the topics, but does not run for controller yet.
+     *
+     * @param registration this node, as it will announce itself
+     * @param security of the inter-broker listener
+     * @param controlSecurity of {@link BrokerConfig#controllerListenerName}
+     */
+    public static LocalControllerNode create(
+            BrokerConfig config,
+            ClusterConnection cluster,
+            NodeRegistration nodeRegistration,
+            MetadataCache metadata,
+            BrokerRegistration registration,
+            ConnectionSecurity security,
+            ConnectionSecurity controlSecurity) {
+        ListenerName interBroker = config.interBrokerListenerName();
+        Node self = node(registration, interBroker);
+        ControllerSettings controllerSettings = controllerSettings(config);
+        NodeSettings settings = new NodeSettings(
+                self.id(),
+                candidacy(config),
+                !config.hasBrokerRole(),
+                controllerSettings,
+                config.autoLeaderRebalanceEnable(),
+                TimeUnit.SECONDS.toMillis(config.leaderImbalanceCheckIntervalSeconds()),
+                config.unsafeFailoverEnable());
+        LinkSettings link =
+                linkSettings(config, self.id(), config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
+        ZkStore store = new ZkStore(cluster.session(), self.id(), nodeRegistration::isRegistered);
+        store.prepare();
+        Connector connector =
+                new Connector(config.controllerListenerName().value(), HostResolver.SYSTEM, controlSecurity);
+        link.unregistered().ifPresent(own -> {
+            store.listForOldBrokers(own);
+            connector.onVersion(store::brokerVersionFound);
+        });
+        BrokerChannels channels = new BrokerChannels(link, connector);
+        // Kafka has one thread for the control plane, so a heartbeat there would wait for the controller's requests.
+        Connector toPeers = config.controlPlaneListenerName().isEmpty()
+                ? connector
+                : new Connector(interBroker.value(), HostResolver.SYSTEM, security);
+        Optional<SocketPeerWatch> peers = peerWatch(config, self, toPeers);
+        ControllerNode node = new ControllerNode(
+                settings, store, channels, peers.<PeerWatch>map(each -> each).orElse(PeerWatch.NONE));
+        Consumer<Runnable> networkThreads = task -> {
+            channels.executeOnNetworkThreads(task);
+            peers.ifPresent(each -> each.executeOnNetworkThread(task));
+        };
+        Optional<JitWarmUp> warmUp = config.hasControllerRole() && !Boolean.getBoolean(NO_WARM_UP)
+                ? Optional.of(new JitWarmUp(
+                        new SimulatedTakeover(controllerSettings, link, CommitWarmup::write),
+                        () -> channels.warmUp(registration),
+                        () -> !node.isActive() && node.controllerId().isPresent() && !node.hasSuspects(),
+                        store::cachedPartitions))
+                : Optional.empty();
+        node.onStandingChanged(nodeRegistration::standingChanged);
+        return new LocalControllerNode(
+                node,
+                networkThreads,
+                warmUp,
+                metadata,
+                listener -> node(registration.withEndpoints(nodeRegistration.advertised()), listener));
+    }
+
+    private static ProtocolLevel protocolLevel(BrokerConfig config) {
+        String[] release = MetadataVersion.fromVersionString(config.interBrokerProtocolVersion())
+                .shortVersion()
+                .split("\\.", -1);
+        return ProtocolLevel.of(Integer.parseInt(release[0]), Integer.parseInt(release[1]));
+    }
+
+    public static ControllerSettings controllerSettings(BrokerConfig config) {
+        return new ControllerSettings(
+                config.uncleanLeaderElectionEnable(),
+                config.numPartitions(),
+                (short) config.defaultReplicationFactor(),
+                config.deleteTopicEnable(),
+                config.leaderImbalancePerBrokerPercentage(),
+                protocolLevel(config),
+                config.getLong(RegentConfigs.LEADER_RECOVERY_TIMEOUT_MS_CONFIG));
+    }
+
+    /** @param unregistered see {@link LinkSettings} */
+    public static LinkSettings linkSettings(
+            BrokerConfig config, int nodeId, Optional<BrokerRegistration> unregistered) {
+        return new LinkSettings(
+                nodeId,
+                config.interBrokerListenerName().value(),
+                config.controllerSocketTimeoutMs(),
+                config.getInt(SocketServerConfigs.SOCKET_REQUEST_MAX_BYTES_CONFIG),
+                unregistered);
+    }
+
+    private static Node node(BrokerRegistration registration, ListenerName listener) {
+        return registration
+                .endpoint(listener.value())
+                .map(own -> new Node(
+                        registration.id(),
+                        own.host(),
+                        own.port(),
+                        registration.rack().orElse(null)))
+                .orElseThrow(() -> new StartupException(
+                        "the inter-broker listener " + listener.value() + " is not among the advertised listeners"));
+    }
+
+    private static Candidacy candidacy(BrokerConfig config) {
+        if (!config.hasControllerRole()) {
+            return Candidacy.NEVER;
+        }
+        return config.controllerPreferred() ? Candidacy.PREFERRED : Candidacy.ORDINARY;
+    }
+
+    private static Optional<SocketPeerWatch> peerWatch(BrokerConfig config, Node self, Connector connector) {
+        return config.failureDetectionByConnection()
+                ? Optional.of(new SocketPeerWatch(
+                        self.id(),
+                        connector,
+                        new HeartbeatTimeouts(config.heartbeatTimeoutMs(), config.silenceTimeoutMs())))
+                : Optional.empty();
+    }
+
+    /** Starts running for controller. */
+    public void start() {
+        node.start();
+        warmUp.ifPresent(JitWarmUp::start);
+    }
+
+    /** Runs the task on every thread that talks to other nodes. */
+    public void executeOnNetworkThreads(Runnable task) {
+        networkThreads.accept(task);
+    }
+
+    /** Resigns if this node is the active controller. */
+    @Override
+    public void close() {
+        warmUp.ifPresent(JitWarmUp::close);
+        node.close();
+    }
+
+    /** Completes with the reason why this node must stop, when a KRaft controller has taken over the cluster. */
+    public CompletableFuture<String> replacedByKRaft() {
+        return node.replacedByKRaft().thenApply(ClusterConnection::ledByKRaft);
+    }
+
+    /** The controller epoch last seen in {@code /controller_epoch}. */
+    public int knownEpoch() {
+        return node.knownControllerEpoch();
+    }
+
+    /** Creates what heals dead brokers while this node is the active controller. The caller starts and closes it. */
+    public Healer healer(HealingSettings settings, ClusterConnection cluster) {
+        return new Healer(settings, node, new OperationZnodes(cluster.session()));
+    }
+
+    public BrokerInsight.ControllerInsight insight(ClusterConnection cluster) {
+        return new KnownController(node, cluster.znodes());
+    }
+
+    @Override
+    public boolean isActive() {
+        return node.isActive();
+    }
+
+    @Override
+    public OptionalInt controllerId() {
+        // While this node's session is cut off, a new controller is known only by its requests.
+        LoopStatus seen = node.status();
+        OptionalInt announced = metadata.controllerAfter(seen.knownEpoch());
+        return announced.isPresent() ? announced : seen.controllerId();
+    }
+
+    @Override
+    public boolean isSuspectedDead(int brokerId) {
+        return node.isSuspect(brokerId);
+    }
+
+    @Override
+    public CompletableFuture<ControllerResponse> request(Event.Request request) {
+        return node.submit(request).exceptionallyCompose(failure -> {
+            Throwable cause = Errors.maybeUnwrapException(failure);
+            return CompletableFuture.failedFuture(
+                    cause instanceof io.regent.controller.loop.NotControllerException
+                            ? new NotControllerException(cause.getMessage())
+                            : cause);
+        });
+    }
+
+    /** The address of the active controller on this listener; empty if there is none or it is not known here. */
+    public Optional<Node> activeController(ListenerName listener) {
+        MetadataSnapshot now = metadata.current();
+        OptionalInt holder = controllerId();
+        OptionalInt id = holder.isPresent() ? holder : now.controllerId();
+        if (id.isEmpty()) {
+            return Optional.empty();
+        }
+        Node own = self.apply(listener);
+        return id.getAsInt() == own.id() ? Optional.of(own) : now.node(id.getAsInt(), listener);
+    }
+
+    public static HealingSettings healingSettings(BrokerConfig config) {
+        return new HealingSettings(
+                config.getBoolean(RegentConfigs.HEALING_ENABLE_CONFIG),
+                config.getLong(RegentConfigs.HEALING_DELAY_MS_CONFIG),
+                config.getInt(RegentConfigs.HEALING_MAX_DEAD_BROKERS_CONFIG),
+                config.getLong(RegentConfigs.HEALING_BYTES_PER_SECOND_CONFIG));
+    }
+}

@@ -1,0 +1,52 @@
+package io.regent.broker.cluster.controller;
+
+import io.regent.broker.api.BrokerApis;
+import io.regent.broker.api.group.ZooKeeperOffsets;
+import io.regent.broker.client.ControllerChannel;
+import io.regent.broker.config.ConfigStore;
+import io.regent.broker.txn.ProducerIds;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
+import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AllocateProducerIdsRequest;
+import org.apache.kafka.common.requests.AllocateProducerIdsResponse;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
+import org.apache.kafka.common.requests.CreateTopicsResponse;
+
+/**
+ * Gives request handlers access to the controller, which may be a Regent or a Kafka broker, and to ZooKeeper.
+ *
+ * <p>Thread-safe; no call blocks.
+ *
+ * @param brokerEpoch returns the current broker epoch
+ * @param timeoutMs request.timeout.ms
+ */
+public record RemoteCluster(
+        int brokerId,
+        LongSupplier brokerEpoch,
+        ControllerChannel channel,
+        ConfigStore configs,
+        ZooKeeperOffsets zooKeeperOffsets,
+        long timeoutMs)
+        implements BrokerApis.Remote {
+
+    /** Reserves producer ids for this broker. */
+    public CompletableFuture<ProducerIds.Block> reserveProducerIds() {
+        AllocateProducerIdsRequest.Builder request = new AllocateProducerIdsRequest.Builder(
+                new AllocateProducerIdsRequestData().setBrokerId(brokerId).setBrokerEpoch(brokerEpoch.getAsLong()));
+        return channel.send(request, timeoutMs)
+                .thenApply(response -> block(((AllocateProducerIdsResponse) response.responseBody()).data()));
+    }
+
+    private static ProducerIds.Block block(AllocateProducerIdsResponseData data) {
+        Errors.forCode(data.errorCode()).maybeThrow();
+        return new ProducerIds.Block(data.producerIdStart(), data.producerIdStart() + data.producerIdLen() - 1);
+    }
+
+    @Override
+    public CompletableFuture<CreateTopicsResponse> createTopics(CreateTopicsRequest.Builder request) {
+        return channel.send(request, timeoutMs).thenApply(response -> (CreateTopicsResponse) response.responseBody());
+    }
+}

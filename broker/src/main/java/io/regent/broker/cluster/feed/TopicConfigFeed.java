@@ -1,0 +1,194 @@
+package io.regent.broker.cluster.feed;
+
+import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.log.manager.NewLogOverrides;
+import io.regent.controller.zk.registry.VersionedConfig;
+import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.zk.client.ZkUnreachableException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies topics' configuration overrides from ZooKeeper to the logs: when a log is opened, and after each change.
+ *
+ * <p>Thread-safe, but {@link #forNewLog} may block on ZooKeeper for a limited time, so the ZooKeeper session's thread must not call
+ * it. While a topic's configuration is unknown, because ZooKeeper cannot be reached or has lost it, its logs delete nothing.
+ */
+public final class TopicConfigFeed implements EntityConfigCache.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicConfigFeed.class);
+    /**
+     * How long creating a log may block on a slow ZooKeeper. Afterwards the log rejects writes, which a producer without retries
+     * loses. The controller's next request may be a failover, so the wait ends as soon as the session gives up its server.
+     */
+    private static final long READ_WAIT_MS = 2_000;
+
+    private static final long CONNECTION_CHECK_MS = 10;
+
+    /** How long the result of a read is reused: a request of the controller lists all partitions of a topic in a row. */
+    private static final long MEMO_MS = 1_000;
+
+    private static final Map<String, String> DELETE_NOTHING = Map.of(
+            TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
+            TopicConfig.RETENTION_MS_CONFIG, "-1",
+            TopicConfig.RETENTION_BYTES_CONFIG, "-1");
+
+    /** A read for a new log. It never fails: its result is empty if ZooKeeper has no readable configuration. */
+    private record Read(String topic, long atNs, CompletableFuture<Optional<VersionedConfig>> config) {
+        boolean isReusableFor(String wanted) {
+            boolean foundNothing = config.isDone() && config.join().isEmpty();
+            return topic.equals(wanted)
+                    && !foundNothing
+                    && System.nanoTime() - atNs < TimeUnit.MILLISECONDS.toNanos(MEMO_MS);
+        }
+    }
+
+    private final ConfigReader direct;
+    private final LogManager logs;
+    private final EntityConfigCache cache;
+    private final Executor executor;
+    private final BooleanSupplier connected;
+    private volatile Optional<Read> lastRead = Optional.empty();
+
+    /** The last read that took too long. No log waits for ZooKeeper until it is complete. */
+    private volatile CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
+
+    /**
+     * @param direct completes its futures without {@code executor}. The thread that opens a log holds a lock for which that
+     *     executor may be waiting
+     * @param executor applies changes one after the other, and completes the futures of {@code reader}
+     * @param connected whether the session has a connection to ZooKeeper
+     */
+    TopicConfigFeed(
+            ConfigReader direct, ConfigReader reader, Executor executor, BooleanSupplier connected, LogManager logs) {
+        this.executor = executor;
+        this.connected = connected;
+        this.direct = direct;
+        this.logs = logs;
+        this.cache = new EntityConfigCache(EntityType.TOPICS, reader, this);
+    }
+
+    EntityConfigCache cache() {
+        return cache;
+    }
+
+    /** The overrides for an existing log, from the cache. */
+    public Properties forFoundLog(String topic) {
+        Optional<Map<String, String>> known = cache.lastKnown(topic);
+        if (known.isEmpty()) {
+            LOG.warn(
+                    "ZooKeeper has no configuration of topic {}; retention and compaction are suspended until it has one",
+                    topic);
+            return untilKnown(topic);
+        }
+        return properties(known.get());
+    }
+
+    /** The overrides for a log that is being created. They are provisional unless ZooKeeper responds promptly. */
+    public NewLogOverrides forNewLog(String topic) {
+        Read read = lastRead.filter(last -> last.isReusableFor(topic))
+                .orElseGet(() -> new Read(topic, System.nanoTime(), read(topic)));
+        lastRead = Optional.of(read);
+        if (overdue.isDone() && !read.config.isDone()) {
+            awaitWhileConnected(read);
+            // The reuse counts from here, or a slow read would be repeated for each partition.
+            lastRead = Optional.of(new Read(topic, System.nanoTime(), read.config));
+        }
+        if (!read.config.isDone()) {
+            return new NewLogOverrides(untilKnown(topic), read.config.thenRunAsync(() -> applyLate(read), executor));
+        }
+        return NewLogOverrides.of(
+                overridesAfter(read).map(TopicConfigFeed::properties).orElseGet(() -> untilKnown(topic)));
+    }
+
+    /** Repeats the read for as long as ZooKeeper is unreachable. Each attempt lasts for the connection timeout. */
+    private CompletableFuture<Optional<VersionedConfig>> read(String topic) {
+        CompletableFuture<Optional<VersionedConfig>> result = new CompletableFuture<>();
+        attempt(topic, result);
+        return result;
+    }
+
+    private void attempt(String topic, CompletableFuture<Optional<VersionedConfig>> result) {
+        var unused = direct.read(EntityType.TOPICS, Set.of(topic)).whenComplete((read, failure) -> {
+            if (failure == null) {
+                result.complete(Optional.ofNullable(read.get(topic)).filter(VersionedConfig::exists));
+            } else if (Errors.maybeUnwrapException(failure) instanceof ZkUnreachableException) {
+                LOG.warn(
+                        "Cannot read the configuration of topic {}; its new partitions reject writes until ZooKeeper responds",
+                        topic);
+                attempt(topic, result);
+            } else {
+                LOG.warn(
+                        "Cannot read the configuration of topic {}; retention and compaction of its new logs are suspended until a retry succeeds",
+                        topic,
+                        failure);
+                result.complete(Optional.empty());
+            }
+        });
+    }
+
+    private void awaitWhileConnected(Read read) {
+        for (long waitedMs = 0; waitedMs < READ_WAIT_MS && connected.getAsBoolean(); waitedMs += CONNECTION_CHECK_MS) {
+            try {
+                read.config.get(CONNECTION_CHECK_MS, TimeUnit.MILLISECONDS);
+                return;
+            } catch (ExecutionException | TimeoutException e) {
+                overdue = read.config;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+
+    private void applyLate(Read read) {
+        overridesAfter(read).ifPresent(overrides -> logs.updateConfig(read.topic, properties(overrides)));
+    }
+
+    /** The overrides that a complete read has found, or newer ones from the cache. */
+    private Optional<Map<String, String>> overridesAfter(Read read) {
+        return read.config.join().map(config -> {
+            cache.add(Map.of(read.topic, config));
+            return cache.lastKnown(read.topic).orElse(config.overrides());
+        });
+    }
+
+    /** The last known overrides, without those that delete records: they may be from a deleted topic of the same name. */
+    private Properties untilKnown(String topic) {
+        cache.readLater(topic);
+        Properties properties = properties(cache.lastKnown(topic).orElse(Map.of()));
+        properties.putAll(DELETE_NOTHING);
+        return properties;
+    }
+
+    /** The topics with open logs. */
+    @Override
+    public Optional<Set<String>> names() {
+        return Optional.of(
+                logs.allLogs().stream().map(log -> log.topicPartition().topic()).collect(Collectors.toSet()));
+    }
+
+    @Override
+    public void configured(String topic, Map<String, String> overrides) {
+        logs.updateConfig(topic, properties(overrides));
+        LOG.info("Applied the configuration of topic {}: {}", topic, overrides);
+    }
+
+    private static Properties properties(Map<String, String> overrides) {
+        Properties properties = new Properties();
+        properties.putAll(overrides);
+        return properties;
+    }
+}

@@ -1,0 +1,45 @@
+package io.regent.broker.cluster.insight;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.apache.kafka.common.config.types.Password;
+
+/**
+ * Shows a broker and its cluster to people and their tools, over HTTP.
+ *
+ * <p>A broker with {@code regent.admin.listener} finds it with {@link java.util.ServiceLoader}: programs that embed a broker need
+ * neither an HTTP server nor pages on their class path.
+ */
+public interface AdminEndpoint {
+    /**
+     * Starts serving. The broker may still be starting.
+     *
+     * @param address the host as it was configured, and the port; 0 stands for any free one
+     * @return the handle that stops the endpoint
+     * @throws IOException when the address cannot be used
+     */
+    Running serve(InetSocketAddress address, Protection protection, BrokerInsight broker) throws IOException;
+
+    /**
+     * How the endpoint is protected.
+     *
+     * @param tls makes a server's engine for each connection, on any thread; empty for plain HTTP
+     * @param users each as name:password; empty if no login is needed
+     */
+    record Protection(Optional<Supplier<SSLEngine>> tls, List<Password> users) {
+        public static final Protection NONE = new Protection(Optional.empty(), List.of());
+    }
+
+    /** An endpoint that serves until it is closed. */
+    interface Running extends AutoCloseable {
+        /** Where it is reached, as {@code http://host:port/} or {@code https://host:port/}. */
+        String url();
+
+        @Override
+        void close();
+    }
+}

@@ -1,0 +1,97 @@
+package io.regent.broker.cluster.insight;
+
+import io.regent.broker.cluster.feed.TopicSettings;
+import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.txn.OpenTransaction;
+import io.regent.controller.fitness.Finding;
+import io.regent.controller.loop.NoticedDeath;
+import io.regent.controller.loop.PastTerm;
+import io.regent.metadata.ForeignRate;
+import io.regent.metadata.znode.ControllerZnode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ListenerName;
+
+/**
+ * What an {@link AdminEndpoint} may read of a broker. Any thread; no call blocks.
+ *
+ * @param hosts the names and addresses under which the broker is known to clients
+ * @param isServing whether the broker handles requests, and is not about to stop
+ * @param listener the listener whose addresses are shown for brokers
+ * @param metadata the cluster, as the controller announced it
+ * @param sensors quotas, groups and connections; the other metrics are in Kafka's Yammer registry
+ * @param reassignments requests the reassignments in progress
+ * @param transactions requests the open transactions that this broker coordinates; fails while the broker starts
+ * @param operations requests marks, the plan and healing; the future completes within a moment, and is empty if they are not known yet
+ * @param lowerRates requests the rates of other clients that limit the open plan more than its own, the lowest first
+ * @param zooKeeperUnreachableSinceMs in milliseconds since 1970; empty while ZooKeeper is reachable
+ * @param topicSettings returns the same instance until a setting changes
+ * @param brokers for what only the brokers know; its clients block
+ */
+public record BrokerInsight(
+        int brokerId,
+        String clusterId,
+        Set<String> hosts,
+        BooleanSupplier isServing,
+        ListenerName listener,
+        MetadataCache metadata,
+        ControllerInsight controller,
+        Metrics sensors,
+        Supplier<CompletableFuture<List<Reassignment>>> reassignments,
+        Supplier<CompletableFuture<List<OpenTransaction>>> transactions,
+        Supplier<CompletableFuture<Optional<OperationsState>>> operations,
+        Supplier<CompletableFuture<List<ForeignRate>>> lowerRates,
+        Supplier<OptionalLong> zooKeeperUnreachableSinceMs,
+        Supplier<TopicSettings> topicSettings,
+        BrokerAccess brokers) {
+
+    /** What this node knows of the controller. */
+    public interface ControllerInsight {
+        /** The highest controller epoch seen so far; 0 before the first. */
+        int epoch();
+
+        /** The active controller and when it was elected, as {@code /controller} says. */
+        CompletableFuture<Optional<ControllerZnode.Content>> active();
+
+        /** The last terms of this node, oldest first. */
+        List<PastTerm> terms();
+
+        /** The last deaths that this node noticed, oldest first. */
+        List<NoticedDeath> deaths();
+
+        /** The brokers that this node suspects. The controller may still announce one that no other replica can replace. */
+        Set<Integer> suspected();
+
+        /** What keeps this node from serving the brokers, or could not be checked; the most serious first. */
+        List<Finding> findings();
+
+        /** The brokers that do not cap {@code min.insync.replicas} at the number of replicas: those of Kafka before 3.7. */
+        Set<Integer> withUncappedMinIsr();
+
+        /** The default {@code min.insync.replicas} of each broker. Only the active controller knows any. */
+        Map<Integer, Integer> defaultMinIsr();
+    }
+
+    /**
+     * A partition that moves to other brokers.
+     *
+     * @param bytesDone the bytes that the added replicas have copied
+     * @param bytesToDo the bytes that they still have to copy
+     * @param unmeasured the leader or added replicas that did not report their size; their last known size counts, or else 0
+     */
+    public record Reassignment(
+            String topic,
+            int partition,
+            List<Integer> adding,
+            List<Integer> removing,
+            long bytesDone,
+            long bytesToDo,
+            List<Integer> unmeasured) {}
+}

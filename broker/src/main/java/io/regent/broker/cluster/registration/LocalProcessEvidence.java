@@ -1,0 +1,140 @@
+package io.regent.broker.cluster.registration;
+
+import com.google.common.hash.Hashing;
+import io.regent.controller.zk.registry.ProcessEvidence;
+import io.regent.metadata.Endpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Evidence from this machine's kernel, which gives a bound address and a file lock to one process at a time. The name of such a lock
+ * includes the boot of the kernel, so no process on another machine has it, even with a copy of the configuration and of the disks.
+ *
+ * <p>The address shows the death of a process whose log directories were emptied since. The locks of the log directories show that of a
+ * process in an earlier container, which had another network. Thread-safe.
+ */
+public final class LocalProcessEvidence implements ProcessEvidence {
+
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final Path NETWORK_NAMESPACE = Path.of("/proc/self/ns/net");
+
+    /** A machine that is gone does not respond at all, and the start waits that long. */
+    private static final int CONNECT_TIMEOUT_MS = 1_000;
+
+    /** 128 bits of a digest. */
+    private static final int NAME_LENGTH = 32;
+
+    private final String listener;
+    private final InetSocketAddress bound;
+    private final Set<String> locks;
+
+    /**
+     * @param listener the name of the inter-broker listener
+     * @param bound the address to which this process has bound that listener
+     * @param lockFiles the files that this process has locked in its log directories
+     */
+    public LocalProcessEvidence(String listener, InetSocketAddress bound, List<Path> lockFiles) {
+        this(listener, bound, lockFiles, boot());
+    }
+
+    LocalProcessEvidence(String listener, InetSocketAddress bound, List<Path> lockFiles, String boot) {
+        this.listener = listener;
+        this.bound = bound;
+        this.locks = Stream.of(address(bound), files(lockFiles))
+                .flatMap(Optional::stream)
+                .map(lock -> Hashing.sha256()
+                        .hashString(boot + " " + lock, StandardCharsets.UTF_8)
+                        .toString()
+                        .substring(0, NAME_LENGTH))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * Identifies the running kernel. Other systems than Linux have the start of their first process for that. Where that is unknown too,
+     * this process stands in, so that only brokers in one JVM recognize each other.
+     */
+    private static String boot() {
+        try {
+            return Files.readString(BOOT_ID).strip();
+        } catch (IOException e) {
+            ProcessHandle self = ProcessHandle.current();
+            return ProcessHandle.of(1)
+                    .flatMap(first -> first.info().startInstant())
+                    .map(Instant::toString)
+                    .orElseGet(
+                            () -> self.pid() + " " + self.info().startInstant().orElseGet(Instant::now));
+        }
+    }
+
+    /** On Linux each network namespace has its own addresses, so the address is no lock if the namespace is unknown. */
+    private static Optional<String> address(InetSocketAddress bound) {
+        String address = bound.getAddress().getHostAddress() + " " + bound.getPort();
+        try {
+            return Optional.of(Files.readSymbolicLink(NETWORK_NAMESPACE) + " " + address);
+        } catch (IOException e) {
+            return Optional.of(address)
+                    .filter(any -> !System.getProperty("os.name").equals("Linux"));
+        }
+    }
+
+    /** The files count as one lock, since a running broker releases that of a log directory that has failed. */
+    private static Optional<String> files(List<Path> lockFiles) {
+        SortedSet<String> keys = new TreeSet<>();
+        try {
+            for (Path file : lockFiles) {
+                Object deviceAndInode =
+                        Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+                if (deviceAndInode == null) {
+                    return Optional.empty();
+                }
+                keys.add(deviceAndInode.toString());
+            }
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+        return keys.isEmpty() ? Optional.empty() : Optional.of(keys.toString());
+    }
+
+    @Override
+    public Set<String> locks() {
+        return locks;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> anotherProcessListensAt(List<Endpoint> endpoints) {
+        return CompletableFuture.supplyAsync(
+                () -> endpoints.stream()
+                        .filter(endpoint -> endpoint.listener().equals(listener) && !isOwn(endpoint))
+                        .anyMatch(LocalProcessEvidence::accepts),
+                task -> Thread.ofPlatform().daemon().name("registration-probe").start(task));
+    }
+
+    private boolean isOwn(Endpoint endpoint) {
+        return endpoint.port() == bound.getPort()
+                && AdvertisedAddressCheck.leadsTo(
+                        endpoint.host(), bound.getAddress().getHostAddress());
+    }
+
+    private static boolean accepts(Endpoint endpoint) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_TIMEOUT_MS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

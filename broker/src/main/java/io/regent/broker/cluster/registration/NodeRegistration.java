@@ -1,0 +1,146 @@
+package io.regent.broker.cluster.registration;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.StartupException;
+import io.regent.broker.cluster.ClusterConnection;
+import io.regent.broker.cluster.StartupCalls;
+import io.regent.controller.port.Standing;
+import io.regent.controller.zk.registry.BrokerRegistrar;
+import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.registry.ProcessEvidence;
+import io.regent.controller.zk.registry.WriteFence;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
+import io.regent.metadata.LeaderConfirmation;
+import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.zk.client.ZkSession;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers this node in ZooKeeper. A broker registers as Kafka's brokers do. A controller-only node registers elsewhere, so that no
+ * replicas are assigned to it. A preferred controller has another registration that marks it as such.
+ *
+ * <p>{@link #epoch}, {@link #standingChanged} and {@link #allowsWrites} are thread-safe; the thread that starts the node registers it once.
+ */
+public final class NodeRegistration implements AutoCloseable {
+    /** How long to wait for ZooKeeper to remove the registration. Otherwise it is removed when the session ends. */
+    private static final long REMOVAL_WAIT_MS = 2_000;
+
+    /** The time for peers to learn that the node has left, so that they do not declare it dead when its listeners close. */
+    private static final long PEER_NOTICE_MS = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRegistration.class);
+
+    private final BrokerConfig config;
+    private final ZkSession session;
+    private final ClusterZnodes znodes;
+    private final WriteFence fence = new WriteFence(this::registerAgain);
+    private final BrokerRegistrar registrar;
+    private final BrokerRegistrar preferred;
+    private volatile boolean removed;
+    private volatile List<Endpoint> advertised = List.of();
+
+    public NodeRegistration(BrokerConfig config, ClusterConnection cluster, ProcessEvidence evidence) {
+        this.config = config;
+        this.session = cluster.session();
+        this.znodes = cluster.znodes();
+        this.registrar = config.hasBrokerRole()
+                ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence, evidence)
+                : new BrokerRegistrar(session, RegentNodeZnodes.CONTROLLERS, epoch -> {}, evidence);
+        this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
+    }
+
+    /**
+     * Registers the node, and keeps it registered. Blocks until it is, which may be after the session of an earlier process has ended.
+     *
+     * @throws StartupException if another node has the id
+     */
+    public void register(BrokerRegistration node) {
+        checkIdOfOtherKind(node.id());
+        if (!config.hasBrokerRole() || config.controllerPreferred()) {
+            StartupCalls.await(znodes.create(List.of(RegentNodeZnodes.CONTROLLERS, RegentNodeZnodes.PREFERRED)));
+        }
+        StartupCalls.await(registrar.register(node));
+        if (config.controllerPreferred()) {
+            StartupCalls.await(preferred.register(node));
+        }
+    }
+
+    /** As {@link BrokerRegistrar#advertise}. Any thread. */
+    public void advertise(List<Endpoint> endpoints) {
+        advertised = List.copyOf(endpoints);
+        registrar.advertise(endpoints);
+        preferred.advertise(endpoints);
+    }
+
+    /** The endpoints that were last passed to {@link #advertise}. Any thread. */
+    public List<Endpoint> advertised() {
+        return advertised;
+    }
+
+    /** Checks that no node of the other kind has the id. Within one kind, {@link BrokerRegistrar} ensures that. */
+    private void checkIdOfOtherKind(int id) {
+        String other = (config.hasBrokerRole() ? RegentNodeZnodes.CONTROLLERS : BrokerZnode.PARENT) + "/" + id;
+        if (StartupCalls.await(znodes.isRegistered(other))) {
+            throw new StartupException("broker.id=" + id + " is taken: " + other + " exists. "
+                    + (config.hasBrokerRole()
+                            ? "A broker cannot have the id of a controller-only node"
+                            : "A controller-only node needs an id that no broker uses")
+                    + ". If an earlier process of this node left the znode, wait until its ZooKeeper session expires");
+        }
+    }
+
+    private void registerAgain() {
+        registrar.registerAgain();
+    }
+
+    /** As {@link WriteFence#standingChanged}; a controller-only node has no writes to refuse. */
+    public void standingChanged(Standing standing) {
+        if (config.hasBrokerRole()) {
+            session.thread().execute(() -> fence.standingChanged(standing));
+        }
+    }
+
+    /** As {@link WriteFence#allowsWrites}. */
+    public boolean allowsWrites(LeaderConfirmation confirmation, Set<Integer> isr) {
+        return fence.allowsWrites(confirmation, isr);
+    }
+
+    /** Removes the registration. The node does not register again, even if the controller removes the registration too. */
+    @Override
+    public void close() throws InterruptedException {
+        try {
+            CompletableFuture.allOf(registrar.unregister(), preferred.unregister())
+                    .get(REMOVAL_WAIT_MS, TimeUnit.MILLISECONDS);
+            removed = true;
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info(
+                    "ZooKeeper did not confirm the removal of this node's registration; it is removed when the session ends");
+        }
+    }
+
+    /** Waits until peers have learned that the node has left. Does not wait if ZooKeeper has not confirmed the removal. */
+    public void waitForPeers() throws InterruptedException {
+        if (removed) {
+            TimeUnit.MILLISECONDS.sleep(PEER_NOTICE_MS);
+        }
+    }
+
+    /** The latest broker epoch; -1 before the first registration. */
+    public long epoch() {
+        return registrar.epoch();
+    }
+
+    /** Whether the current session holds the registration. ZooKeeper session's thread only. */
+    public boolean isRegistered() {
+        return registrar.isRegistered();
+    }
+}

@@ -1,0 +1,2 @@
+/** This node's id and addresses, and their registration in ZooKeeper. Begin with {@code NodeRegistration}. */
+package io.regent.broker.cluster.registration;

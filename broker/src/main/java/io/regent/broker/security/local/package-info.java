@@ -1,2 +1,0 @@
-/** Certificates and users for a secured cluster on one machine. */
-package io.regent.broker.security.local;

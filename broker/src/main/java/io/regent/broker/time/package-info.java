@@ -1,2 +1,0 @@
-/** Measuring intervals and waiting, independently of the wall clock. */
-package io.regent.broker.time;

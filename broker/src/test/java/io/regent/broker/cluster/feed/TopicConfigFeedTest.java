@@ -1,0 +1,150 @@
+package io.regent.broker.cluster.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.log.manager.LogManagerSettings;
+import io.regent.broker.replica.TopicTraffic;
+import io.regent.controller.zk.registry.VersionedConfig;
+import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.zk.client.ZkUnreachableException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.util.KafkaScheduler;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a log is opened with. */
+class TopicConfigFeedTest {
+    private static final Map<String, String> OVERRIDES =
+            Map.of("retention.ms", "1000", "cleanup.policy", "compact", "min.insync.replicas", "2");
+
+    @TempDir
+    private Path dir;
+
+    private final KafkaScheduler scheduler = new KafkaScheduler(1);
+    private final TopicTraffic traffic = new TopicTraffic();
+    private CompletableFuture<Map<String, VersionedConfig>> answer = new CompletableFuture<>();
+    private BooleanSupplier connected = () -> true;
+    private LogManager logs;
+    private TopicConfigFeed feed;
+
+    private final ConfigReader reader = new ConfigReader() {
+        @Override
+        public CompletableFuture<List<String>> names(EntityType type) {
+            throw new UnsupportedOperationException("the topics with logs count");
+        }
+
+        @Override
+        public CompletableFuture<Map<String, VersionedConfig>> read(EntityType type, Collection<String> names) {
+            return answer;
+        }
+    };
+
+    @BeforeEach
+    void start() {
+        scheduler.startup();
+        BrokerConfig config =
+                BrokerConfig.fromMap(Map.of("zookeeper.connect", "127.0.0.1:2181", "log.dirs", dir.toString()));
+        logs = new LogManager(LogManagerSettings.from(config), Time.SYSTEM, scheduler, traffic);
+        feed = new TopicConfigFeed(reader, reader, Runnable::run, () -> connected.getAsBoolean(), logs);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        logs.close();
+        traffic.close();
+        scheduler.shutdown();
+    }
+
+    @Test
+    void aLogThatIsCreatedWithoutZooKeeperIsProvisionalUntilItHasItsOverrides() {
+        TopicPartition partition = new TopicPartition("orders", 0);
+        connected = () -> false;
+        logs.setTopicOverrides(feed::forNewLog);
+
+        PartitionLog log = logs.getOrCreate(partition, Optional.empty(), true);
+        var first = answer;
+        answer = new CompletableFuture<>();
+        first.completeExceptionally(new ZkUnreachableException("no response"));
+
+        assertThat(logs.hasProvisionalConfig(partition)).isTrue();
+        assertThat(log.config().retentionMs).isEqualTo(-1);
+
+        answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
+
+        assertThat(logs.hasProvisionalConfig(partition)).isFalse();
+        assertThat(log.config().retentionMs).isEqualTo(1000);
+    }
+
+    @Test
+    void onlyTheFirstNewLogWaitsForASilentZooKeeper() {
+        // A wait for each topic would take more than half an hour.
+        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
+            for (int topic = 0; topic < 1_000; topic++) {
+                assertThat(feed.forNewLog("topic-" + topic).settled()).isNotDone();
+            }
+        });
+    }
+
+    @Test
+    void aNewLogWaitsForASlowZooKeeper() {
+        AtomicInteger checks = new AtomicInteger();
+        connected = () -> {
+            if (checks.incrementAndGet() == 50) {
+                answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
+            }
+            return true;
+        };
+
+        assertThat(feed.forNewLog("orders").values()).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
+    }
+
+    @Test
+    void theWaitEndsWhenTheSessionLosesItsConnection() {
+        AtomicInteger checks = new AtomicInteger();
+        connected = () -> checks.incrementAndGet() < 3;
+
+        assertThat(feed.forNewLog("orders").settled()).isNotDone();
+        assertThat(checks).hasValue(3);
+    }
+
+    @Test
+    void aNewLogHasTheOverridesOfItsTopic() {
+        answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
+        assertThat(feed.forNewLog("orders").values()).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
+    }
+
+    @Test
+    void aNewLogOfAMissingTopicDeletesNothing() {
+        answer.complete(Map.of("orders", new VersionedConfig(Map.of(), false, 1)));
+        assertThat(feed.forNewLog("orders").values())
+                .containsEntry("retention.ms", "-1")
+                .containsEntry("retention.bytes", "-1");
+        assertThat(feed.forFoundLog("orders")).containsEntry("retention.ms", "-1");
+    }
+
+    @Test
+    void afterAFailedReadALogDeletesNothingAndKeepsItsOtherOverrides() {
+        feed.cache().add(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
+        answer.completeExceptionally(new IllegalStateException("the read was denied"));
+        assertThat(feed.forNewLog("orders").values())
+                .containsEntry("retention.ms", "-1")
+                .containsEntry("cleanup.policy", "delete")
+                .containsEntry("min.insync.replicas", "2");
+    }
+}

@@ -1,0 +1,36 @@
+package io.regent.common;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** Limits how often something may be done within a time window. Used by one thread. */
+public final class AttemptLimit {
+
+    private final int max;
+    private final long windowMs;
+    /** When the latest attempts were made, oldest first. */
+    private final Deque<Long> attemptsMs = new ArrayDeque<>();
+
+    /** Allows at most {@code max} attempts within any {@code windowMs}. */
+    public AttemptLimit(int max, long windowMs) {
+        this.max = max;
+        this.windowMs = windowMs;
+    }
+
+    /** How long until the next attempt is allowed; 0 if it is now. */
+    public long waitMs(long nowMs) {
+        while (!attemptsMs.isEmpty() && nowMs - attemptsMs.peekFirst() >= windowMs) {
+            attemptsMs.removeFirst();
+        }
+        return attemptsMs.size() < max ? 0 : windowMs - (nowMs - attemptsMs.peekFirst());
+    }
+
+    /** Whether an attempt is allowed now; counts it if so. */
+    public boolean tryAcquire(long nowMs) {
+        boolean allowed = waitMs(nowMs) == 0;
+        if (allowed) {
+            attemptsMs.addLast(nowMs);
+        }
+        return allowed;
+    }
+}

@@ -1,0 +1,22 @@
+package io.regent.common;
+
+/** Adds up how long some threads have been busy. Work in progress counts too, so a stall shows while it lasts. Any thread. */
+public final class BusyTime {
+    private int busyThreads;
+    /** The sum of the times at which work ended, minus that of the times at which it began. */
+    private long balanceNs;
+
+    public synchronized void begin(long nowNs) {
+        busyThreads++;
+        balanceNs -= nowNs;
+    }
+
+    public synchronized void end(long nowNs) {
+        busyThreads--;
+        balanceNs += nowNs;
+    }
+
+    public synchronized long totalNs(long nowNs) {
+        return balanceNs + busyThreads * nowNs;
+    }
+}

@@ -1,0 +1,41 @@
+package io.regent.common;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Creates files and directories that only their owner can read, where the file system has POSIX permissions. */
+public final class PrivateFiles {
+
+    private PrivateFiles() {}
+
+    /** Replaces the file atomically. Others cannot read the text at any moment. */
+    public static void write(Path file, String text) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".next");
+        Files.deleteIfExists(next);
+        Files.writeString(create(next), text);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Creates an empty file, which must not exist. */
+    public static Path create(Path file) throws IOException {
+        return Files.createFile(file, permissions(file, "rw-------"));
+    }
+
+    /** Leaves a directory that exists as it is. */
+    public static void createDirectory(Path directory) throws IOException {
+        Files.createDirectories(directory.getParent());
+        Files.createDirectories(directory, permissions(directory, "rwx------"));
+    }
+
+    private static FileAttribute<?>[] permissions(Path path, String permissions) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+}

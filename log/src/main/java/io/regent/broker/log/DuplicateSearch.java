@@ -1,0 +1,68 @@
+package io.regent.broker.log;
+
+import io.regent.common.Blocking;
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.storage.internals.log.BatchMetadata;
+import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.LogSegments;
+import org.apache.kafka.storage.internals.log.ProducerStateEntry;
+
+/**
+ * Searches the log for a batch that a producer sends again, and that producer state, which keeps the last five, has
+ * dropped.
+ *
+ * <p>A producer has up to five requests in flight to each broker. After a change of leaders, the new one may have
+ * acknowledged five newer batches while the producer still waits for the old leader's response to older ones, which the
+ * new leader has too. Retries of those would be out of order until {@code delivery.timeout.ms} has passed. Called under
+ * the partition log's lock.
+ */
+final class DuplicateSearch {
+    /** How many offsets to search, below the batches in producer state. */
+    private static final long LOOK_BACK = 5_000;
+
+    private final LogSegments segments;
+
+    DuplicateSearch(LogSegments segments) {
+        this.segments = segments;
+    }
+
+    /** @return the same batch in the log; empty when it was not found, or is not older than those in producer state */
+    Optional<BatchMetadata> find(RecordBatch sent, ProducerStateEntry producer) throws IOException {
+        boolean isEarlier = !producer.isEmpty()
+                && sent.producerEpoch() == producer.producerEpoch()
+                && sent.lastSequence() < producer.firstSeq();
+        if (!isEarlier) {
+            return Optional.empty();
+        }
+        Blocking.begins();
+        long end = producer.firstDataOffset();
+        long from = Math.max(0, end - LOOK_BACK);
+        for (LogSegment segment : segments.values(from, end)) {
+            LogOffsetPosition start = segment.translateOffset(Math.max(from, segment.baseOffset()));
+            if (start == null) {
+                continue;
+            }
+            for (RecordBatch batch : segment.log().batchesFrom(start.position)) {
+                if (batch.lastOffset() >= end) {
+                    return Optional.empty();
+                }
+                if (isSame(sent, batch)) {
+                    int offsetDelta = Math.toIntExact(batch.lastOffset() - batch.baseOffset());
+                    return Optional.of(new BatchMetadata(
+                            batch.lastSequence(), batch.lastOffset(), offsetDelta, batch.maxTimestamp()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isSame(RecordBatch sent, RecordBatch batch) {
+        return batch.producerId() == sent.producerId()
+                && batch.producerEpoch() == sent.producerEpoch()
+                && batch.baseSequence() == sent.baseSequence()
+                && batch.lastSequence() == sent.lastSequence();
+    }
+}

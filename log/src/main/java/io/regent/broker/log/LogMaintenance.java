@@ -1,0 +1,273 @@
+package io.regent.broker.log;
+
+import io.regent.common.Blocking;
+import java.io.File;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
+import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
+import org.apache.kafka.storage.internals.log.ProducerStateManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes a log other than by appending: rolls, flushes, truncates, retires and replaces segments, and keeps epochs,
+ * producer snapshots and watermarks in step. Any thread may call it; it takes the partition log's lock itself. It
+ * never decides whether a change is due.
+ */
+public final class LogMaintenance {
+    private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
+
+    private final Object lock;
+    private final SegmentStore store;
+    private final LogEpochs epochs;
+    private final ProducerStateManager producers;
+    private final Watermarks watermarks;
+    private final ProducerStateLoader producerLoader;
+
+    LogMaintenance(
+            Object lock, SegmentStore store, LogEpochs epochs, ProducerStateManager producers, Watermarks watermarks) {
+        this.lock = lock;
+        this.store = store;
+        this.epochs = epochs;
+        this.producers = producers;
+        this.watermarks = watermarks;
+        this.producerLoader =
+                new ProducerStateLoader(store.segments(), store.environment().time());
+    }
+
+    LogSegment roll(OptionalLong expectedNextOffset) throws IOException {
+        Blocking.begins();
+        synchronized (lock) {
+            LogSegment fresh = store.roll(expectedNextOffset);
+            // A snapshot at the segment's start lets recovery begin there. Its fsync waits for the flush below.
+            producers.updateMapEndOffset(fresh.baseOffset());
+            Optional<File> snapshot = producers.takeSnapshot(false);
+            watermarks.limitToEnd();
+            store.environment().later("flush-log", () -> flushRolled(snapshot, fresh.baseOffset()), 0L);
+            return fresh;
+        }
+    }
+
+    private void flushRolled(Optional<File> snapshot, long upTo) {
+        if (snapshot.isPresent()) {
+            store.onDisk(
+                    "flushing a producer snapshot",
+                    () -> Utils.flushFileIfExists(snapshot.get().toPath()));
+        }
+        flush(upTo);
+    }
+
+    /**
+     * Flushes records below {@code offset}; the lock is not held while the disk writes. If the log is truncated
+     * meanwhile, the recovery point stays: it must not pass records that were appended since.
+     */
+    void flush(long offset) {
+        Blocking.begins();
+        int truncations;
+        long upTo;
+        synchronized (lock) {
+            truncations = store.truncations();
+            // The log may have been truncated since the flush was scheduled.
+            upTo = Math.min(offset, store.endOffset());
+        }
+        if (upTo <= store.recoveryPoint()) {
+            return;
+        }
+        store.onDisk("flushing", () -> store.flush(upTo));
+        epochs.flushPending();
+        synchronized (lock) {
+            if (store.truncations() == truncations) {
+                store.markFlushed(upTo);
+            }
+        }
+    }
+
+    /**
+     * Removes what a failed append has left beyond the log end, so that no other record gets the same offsets, and
+     * restores producer state.
+     */
+    void truncateBeyondEnd() throws IOException {
+        synchronized (lock) {
+            long end = store.endOffset();
+            store.truncateBeyondEnd();
+            // Producer state that seems to be at the log end already would not be loaded again.
+            producers.updateMapEndOffset(end + 1);
+            rebuildProducers(end);
+        }
+    }
+
+    private void rebuildProducers(long end) throws IOException {
+        watermarks.changeTransactions(() -> producerLoader.rebuild(producers, watermarks.logStartOffset(), end, false));
+    }
+
+    boolean raiseLogStart(long offset, LogStartOffsetIncrementReason reason) {
+        if (offset <= watermarks.logStartOffset()) {
+            // As after nearly every fetch of a follower.
+            store.requireOpen();
+            return false;
+        }
+        synchronized (lock) {
+            if (offset > watermarks.highWatermark()) {
+                throw new OffsetOutOfRangeException("The log start offset of " + store.topicPartition()
+                        + " cannot move to " + offset + ", beyond the high watermark " + watermarks.highWatermark());
+            }
+            store.requireOpen();
+            if (offset <= watermarks.logStartOffset()) {
+                return false;
+            }
+            watermarks.raiseLogStart(offset);
+            LOG.info("Advancing the log start offset of {} to {}: {}", store.topicPartition(), offset, reason);
+            epochs.truncateFromStartAsyncFlush(offset);
+
+            return true;
+        }
+    }
+
+    /** Removes the leading segments that the retention decision names. @return how many */
+    int retire(LogRetention retention) throws IOException {
+        synchronized (lock) {
+            store.requireOpen();
+            List<LogSegment> toDelete = retention.retired(store, watermarks);
+            if (toDelete.isEmpty()) {
+                return 0;
+            }
+            if (store.segments().numberOfSegments() == toDelete.size()) {
+                // A log always has an active segment.
+                roll(OptionalLong.empty());
+            }
+            long newStart = store.segments()
+                    .higherSegment(toDelete.getLast().baseOffset())
+                    .orElseThrow()
+                    .baseOffset();
+            // This comes before the files are deleted, so that nobody looks up an offset in them.
+            raiseLogStart(newStart, LogStartOffsetIncrementReason.SegmentDeletion);
+            LOG.info("Retention rule {} deletes {} segments of {}", retention, toDelete.size(), store.topicPartition());
+            store.remove(toDelete);
+            deleteSnapshots(toDelete);
+            return toDelete.size();
+        }
+    }
+
+    /** What a truncation did. */
+    public enum Truncated {
+        NOTHING,
+        /** Records that were not known to be on disk. */
+        UNFLUSHED,
+        /** The recovery point moved back, and its checkpoint must follow. */
+        FLUSHED
+    }
+
+    Truncated truncateTo(long offset) throws IOException {
+        if (offset < 0) {
+            throw new IllegalArgumentException("Cannot truncate " + store.topicPartition() + " to offset " + offset);
+        }
+        synchronized (lock) {
+            store.requireOpen();
+            if (offset >= store.endOffset()) {
+                // A leader that appended nothing in its epoch may have left an epoch that begins at the end.
+                epochs.truncateFromEndAsyncFlush(store.endOffset());
+                return Truncated.NOTHING;
+            }
+            LOG.info("Truncating {} from {} to {}", store.topicPartition(), store.endOffset(), offset);
+            if (store.segments().firstSegmentBaseOffset().orElse(0L) > offset) {
+                truncateFullyAndStartAt(offset, OptionalLong.empty());
+                return Truncated.FLUSHED;
+            }
+            boolean flushed = offset < store.recoveryPoint();
+            deleteSnapshots(store.truncateTo(offset));
+            epochs.truncateFromEndAsyncFlush(offset);
+            watermarks.moveLogStart(Math.min(offset, watermarks.logStartOffset()));
+            rebuildProducers(offset);
+            watermarks.limitToEnd();
+            return flushed ? Truncated.FLUSHED : Truncated.UNFLUSHED;
+        }
+    }
+
+    void truncateFullyAndStartAt(long offset, OptionalLong logStartOffset) throws IOException {
+        synchronized (lock) {
+            LOG.info("Truncating {} fully; it now starts at offset {}", store.topicPartition(), offset);
+            store.truncateFullyAndStartAt(offset);
+            epochs.clearAndFlush();
+            // Recovery would keep the former epochs that begin below the recovery point.
+            epochs.flushPending();
+            watermarks.changeTransactions(() -> producers.truncateFullyAndStartAt(offset));
+            watermarks.moveLogStart(logStartOffset.orElse(offset));
+            rebuildProducers(offset);
+            watermarks.update(store.end());
+        }
+    }
+
+    public void replace(List<LogSegment> fresh, List<LogSegment> old) throws IOException {
+        synchronized (lock) {
+            store.requireOpen();
+            deleteSnapshots(store.files().replace(fresh, old, store.dir(), store.config().fileDeleteDelayMs));
+        }
+    }
+
+    public void split(LogSegment overflowed) throws IOException {
+        synchronized (lock) {
+            store.requireOpen();
+            deleteSnapshots(
+                    store.files().split(overflowed, store.dir(), store.config()).removed());
+        }
+    }
+
+    private void deleteSnapshots(Collection<LogSegment> gone) throws IOException {
+        store.files().deleteSnapshotsLater(producers, gone, store.logDir(), store.config().fileDeleteDelayMs);
+    }
+
+    /** Takes a producer snapshot at the end, so that the next start need not scan, and closes the files. */
+    void close() throws IOException {
+        synchronized (lock) {
+            store.requireOpen();
+            producers.takeSnapshot();
+            flushLatestSnapshot();
+            epochs.flushPending();
+            store.close();
+        }
+    }
+
+    /** It may have been taken by a {@link ProducerStateLoader}, which leaves it to the page cache. */
+    private void flushLatestSnapshot() throws IOException {
+        OptionalLong latest = producers.latestSnapshotOffset();
+        if (latest.isPresent()) {
+            Utils.flushFileIfExists(LogFileUtils.producerSnapshotFile(store.dir(), latest.getAsLong())
+                    .toPath());
+        }
+    }
+
+    /** Renames a log that is to be deleted. */
+    void retireDir(String name) throws IOException {
+        synchronized (lock) {
+            store.requireOpen();
+            epochs.abandon();
+            // A stray log is never closed cleanly, and a preallocated file would keep its zeros.
+            store.active().log().trim();
+            store.renameDir(name);
+            producers.updateParentDir(store.dir());
+        }
+    }
+
+    /** Renames a log that stays in use. */
+    void moveDir(String name) throws IOException {
+        synchronized (lock) {
+            store.requireOpen();
+            epochs.move(() -> store.renameDir(name), new File(store.logDir(), name));
+            producers.updateParentDir(store.dir());
+        }
+    }
+
+    void delete() throws IOException {
+        synchronized (lock) {
+            epochs.clear();
+            store.deleteAll();
+        }
+    }
+}

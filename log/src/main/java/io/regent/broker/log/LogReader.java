@@ -1,0 +1,196 @@
+package io.regent.broker.log;
+
+import io.regent.common.Blocking;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.storage.internals.log.AbortedTxn;
+import org.apache.kafka.storage.internals.log.FetchDataInfo;
+import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
+import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.OffsetPosition;
+
+/**
+ * Reads slices of a log's segment files. Any thread may call it, without a lock. It never copies record bytes: what it
+ * returns are {@link LogSlice}s. A read at or near the log end makes no system call.
+ */
+final class LogReader {
+    private final SegmentStore store;
+
+    LogReader(SegmentStore store) {
+        this.store = store;
+    }
+
+    /**
+     * Records from {@code startOffset} up to {@code bound}.
+     *
+     * @param maxLength bytes; with {@code minOneMessage} the first batch comes whole even if it is longer
+     * @param truncations the store's count before {@code bound} was taken
+     * @throws OffsetOutOfRangeException when the offset is below the first segment or above the log end
+     */
+    FetchDataInfo read(
+            long startOffset,
+            int maxLength,
+            boolean minOneMessage,
+            LogOffsetMetadata bound,
+            int truncations,
+            boolean includeAbortedTransactions) {
+        if (startOffset == bound.messageOffset && startOffset <= store.endOffset() && store.isReadable()) {
+            return empty(bound, includeAbortedTransactions);
+        }
+        Wanted wanted = new Wanted(startOffset, maxLength, minOneMessage, bound, truncations);
+        if (startOffset < Math.min(bound.messageOffset, store.endOffset()) && store.isReadable()) {
+            SegmentTail tail = store.tail();
+            TailCache.Entry first = tail.locate(startOffset);
+            if (first != null) {
+                FetchDataInfo found = slice(wanted, tail.segment(), first.position(), first.size());
+                return includeAbortedTransactions
+                        ? store.onDisk("reading", () -> withAbortedTransactions(tail.segment(), found))
+                        : found;
+            }
+        }
+        return store.onDisk("reading", () -> search(wanted, includeAbortedTransactions));
+    }
+
+    private record Wanted(
+            long startOffset, int maxLength, boolean minOneMessage, LogOffsetMetadata bound, int truncations) {}
+
+    private FetchDataInfo search(Wanted wanted, boolean includeAbortedTransactions) throws IOException {
+        store.requireOpen();
+        long startOffset = wanted.startOffset();
+        long endOffset = store.endOffset();
+        Optional<LogSegment> next = store.segments().floorSegment(startOffset);
+        if (startOffset > endOffset || next.isEmpty()) {
+            throw new OffsetOutOfRangeException("Offset " + startOffset + " of " + store.topicPartition()
+                    + " is out of range: the log ends at " + endOffset);
+        }
+        if (startOffset >= wanted.bound().messageOffset) {
+            LogOffsetMetadata at =
+                    startOffset == wanted.bound().messageOffset ? wanted.bound() : metadataFor(startOffset);
+            return empty(at, includeAbortedTransactions);
+        }
+        // Compaction may have emptied the rest of a segment, so the record at or after the offset may be in a later
+        // one.
+        while (next.isPresent()) {
+            LogSegment segment = next.get();
+            LogOffsetPosition first = locate(segment, startOffset);
+            if (first != null) {
+                FetchDataInfo found = slice(wanted, segment, first.position, first.size);
+                return includeAbortedTransactions ? withAbortedTransactions(segment, found) : found;
+            }
+            next = store.segments().higherSegment(segment.baseOffset());
+            if (!store.holds(segment)) {
+                // The cleaner may have merged the segments that followed into the one that replaced this.
+                next = store.segments().floorSegment(startOffset).or(store.segments()::firstSegment);
+            }
+        }
+        return empty(store.end(), includeAbortedTransactions);
+    }
+
+    /** The first batch in a segment's file that reaches up to an offset or beyond; null if there is none. */
+    private LogOffsetPosition locate(LogSegment segment, long offset) throws IOException {
+        // The index of an older segment may have to be read from the disk too.
+        announceIfOld(segment, segment.size());
+        int from = segment.offsetIndex().lookup(offset).position;
+        announceIfOld(segment, from);
+        return LogEnvironment.readingFiles(() -> segment.log().searchForOffsetWithSize(offset, from));
+    }
+
+    private void announceIfOld(LogSegment segment, int position) {
+        if (!store.isNearEnd(segment, position)) {
+            Blocking.begins();
+        }
+    }
+
+    /** Like {@link LogSegment#read}, but from the known position of the first batch. */
+    private FetchDataInfo slice(Wanted wanted, LogSegment segment, int position, int firstBatchBytes) {
+        LogOffsetMetadata at = new LogOffsetMetadata(wanted.startOffset(), segment.baseOffset(), position);
+        int length = wanted.minOneMessage() ? Math.max(wanted.maxLength(), firstBatchBytes) : wanted.maxLength();
+        int available = maxPosition(segment, wanted.bound()) - position;
+        if (available < 0 || length == 0) {
+            return new FetchDataInfo(at, MemoryRecords.EMPTY);
+        }
+        LogSlice records = new LogSlice(store, wanted.truncations(), segment, position, Math.min(available, length));
+        return new FetchDataInfo(at, records, length < firstBatchBytes, Optional.empty());
+    }
+
+    /** Where reading must stop in this segment; -1 when the bound is below it or its position is not known. */
+    private static int maxPosition(LogSegment segment, LogOffsetMetadata bound) {
+        if (segment.baseOffset() < bound.segmentBaseOffset) {
+            return segment.size();
+        }
+        if (segment.baseOffset() == bound.segmentBaseOffset && !bound.messageOffsetOnly()) {
+            return Math.min(bound.relativePositionInSegment, segment.size());
+        }
+        return -1;
+    }
+
+    private static FetchDataInfo empty(LogOffsetMetadata at, boolean includeAbortedTransactions) {
+        return new FetchDataInfo(
+                at, MemoryRecords.EMPTY, false, includeAbortedTransactions ? Optional.of(List.of()) : Optional.empty());
+    }
+
+    /**
+     * The segment and position of an offset.
+     *
+     * @throws OffsetOutOfRangeException when the log does not hold it
+     */
+    LogOffsetMetadata metadataFor(long offset) {
+        return read(offset, 0, false, store.end(), store.truncations(), false).fetchOffsetMetadata;
+    }
+
+    /** Like {@link #metadataFor}, or the bare offset when the log does not hold it. */
+    LogOffsetMetadata metadataOrBare(long offset) {
+        try {
+            return metadataFor(offset);
+        } catch (OffsetOutOfRangeException e) {
+            return new LogOffsetMetadata(offset);
+        }
+    }
+
+    private FetchDataInfo withAbortedTransactions(LogSegment segment, FetchDataInfo found) throws IOException {
+        OffsetPosition from = new OffsetPosition(
+                found.fetchOffsetMetadata.messageOffset, found.fetchOffsetMetadata.relativePositionInSegment);
+        long upperBound = segment.fetchUpperBoundOffset(from, found.records.sizeInBytes())
+                .orElseGet(() -> store.segments()
+                        .higherSegment(segment.baseOffset())
+                        .map(LogSegment::baseOffset)
+                        .orElse(store.endOffset()));
+        List<FetchResponseData.AbortedTransaction> aborted =
+                LogEnvironment.readingFiles(() -> collect(from.offset, upperBound, segment)).stream()
+                        .map(AbortedTxn::asAbortedTransaction)
+                        .toList();
+        return new FetchDataInfo(
+                found.fetchOffsetMetadata, found.records, found.firstEntryIncomplete, Optional.of(aborted));
+    }
+
+    /**
+     * Aborted transactions that the segments from {@code baseOffset} up to {@code upperBound} know of, also those that
+     * ended before {@code baseOffset}: the cleaner rebuilds the transaction index of whole segments.
+     */
+    List<AbortedTxn> abortedTransactions(long logStartOffset, long baseOffset, long upperBound) {
+        return store.segments()
+                .floorSegment(baseOffset)
+                .map(segment -> collect(logStartOffset, upperBound, segment))
+                .orElse(List.of());
+    }
+
+    private List<AbortedTxn> collect(long startOffset, long upperBound, LogSegment first) {
+        List<AbortedTxn> all = new ArrayList<>();
+        Iterator<LogSegment> later =
+                store.segments().higherSegments(first.baseOffset()).iterator();
+        LogSegment segment = first;
+        while (segment != null) {
+            var result = segment.collectAbortedTxns(startOffset, upperBound);
+            all.addAll(result.abortedTransactions);
+            segment = !result.isComplete && later.hasNext() ? later.next() : null;
+        }
+        return all;
+    }
+}

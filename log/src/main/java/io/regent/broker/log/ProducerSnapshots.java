@@ -1,0 +1,66 @@
+package io.regent.broker.log;
+
+import io.regent.common.Blocking;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import org.apache.kafka.storage.internals.log.LogSegments;
+import org.apache.kafka.storage.internals.log.ProducerStateManager;
+import org.apache.kafka.storage.internals.log.SnapshotFile;
+
+/**
+ * Takes a snapshot of producer state each time a log has grown by {@link #EVERY_BYTES}, or by more if it has many producers. A follower that truncates reads
+ * all records after the newest snapshot below the offset, and producers with acks=all wait for it. Without these
+ * snapshots it might read a whole segment. Called under the partition log's lock.
+ */
+final class ProducerSnapshots {
+    private static final int EVERY_BYTES = 16 * 1024 * 1024;
+
+    /** A snapshot takes 46 bytes a producer and holds up appends. This keeps it below 0.3 % of what is written. */
+    private static final long BYTES_PER_PRODUCER = 16 * 1024;
+
+    /** A truncation may go below the newest one. */
+    private static final int KEPT = 2;
+
+    private final ProducerStateManager producers;
+    private final LogSegments segments;
+    private final Deque<Long> taken = new ArrayDeque<>();
+    private long bytesSince;
+
+    ProducerSnapshots(ProducerStateManager producers, LogSegments segments) {
+        this.producers = producers;
+        this.segments = segments;
+    }
+
+    /** Called when the producer state is that of the log's end. The snapshot is left to the page cache. */
+    void appended(int bytes) throws IOException {
+        bytesSince += bytes;
+        if (bytesSince < Math.max(EVERY_BYTES, producers.producerIdCount() * BYTES_PER_PRODUCER)) {
+            return;
+        }
+        bytesSince = 0;
+        if (producers.isEmpty()) {
+            return;
+        }
+        Blocking.begins();
+        if (producers.takeSnapshot(false).isEmpty()) {
+            return;
+        }
+        taken.add(producers.mapEndOffset());
+        if (taken.size() > KEPT) {
+            delete(taken.remove());
+        }
+    }
+
+    private void delete(long offset) throws IOException {
+        if (segments.contains(offset)) {
+            // A segment was rolled there, and the snapshot is deleted with that segment.
+            return;
+        }
+        Optional<SnapshotFile> snapshot = producers.removeAndMarkSnapshotForDeletion(offset);
+        if (snapshot.isPresent()) {
+            snapshot.get().deleteIfExists();
+        }
+    }
+}

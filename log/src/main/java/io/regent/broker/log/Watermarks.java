@@ -1,0 +1,234 @@
+package io.regent.broker.log;
+
+import io.regent.common.Blocking;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
+import org.apache.kafka.storage.internals.log.LogOffsetSnapshot;
+import org.apache.kafka.storage.internals.log.LogOffsetsListener;
+import org.apache.kafka.storage.internals.log.ProducerStateManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The offsets that bound what may be read: log start, high watermark and last stable offset. Any thread may call it, and getters take no
+ * lock. It never writes to disk.
+ *
+ * <p>The high watermark rises under a lock of its own, so that it does not wait for a write to a stalled disk. That lock also guards the
+ * open and unreplicated transactions in the producer state. All other changes take the partition log's lock first.
+ */
+final class Watermarks {
+    private static final Logger LOG = LoggerFactory.getLogger(Watermarks.class);
+
+    private final Object lock;
+    private final Object marksLock = new Object();
+    private final SegmentStore store;
+    private final LogReader reader;
+    private final ProducerStateManager producers;
+
+    private volatile long logStartOffset;
+    private volatile LogOffsetMetadata highWatermark;
+    private volatile Optional<LogOffsetMetadata> firstUnstable = Optional.empty();
+    private volatile LogOffsetsListener listener = LogOffsetsListener.NO_OP_OFFSETS_LISTENER;
+
+    Watermarks(Object lock, SegmentStore store, LogReader reader, ProducerStateManager producers, long logStartOffset) {
+        this.lock = lock;
+        this.store = store;
+        this.reader = reader;
+        this.producers = producers;
+        this.logStartOffset = logStartOffset;
+        this.highWatermark = new LogOffsetMetadata(logStartOffset);
+        store.raiseRecoveryPoint(logStartOffset);
+        refreshFirstUnstable();
+    }
+
+    void listen(LogOffsetsListener newListener) {
+        listener = newListener;
+    }
+
+    long logStartOffset() {
+        return logStartOffset;
+    }
+
+    long highWatermark() {
+        return highWatermark.messageOffset;
+    }
+
+    /** The high watermark with its position, which is looked up once when only the offset was known. */
+    LogOffsetMetadata highWatermarkMetadata() {
+        LogOffsetMetadata known = highWatermark;
+        if (!known.messageOffsetOnly()) {
+            return known;
+        }
+        int truncations = store.truncations();
+        LogOffsetMetadata located = reader.metadataOrBare(known.messageOffset);
+        synchronized (marksLock) {
+            if (highWatermark.equals(known) && store.truncations() == truncations) {
+                highWatermark = located;
+            }
+        }
+        return located;
+    }
+
+    long lastStableOffset() {
+        long watermark = highWatermark.messageOffset;
+        Optional<LogOffsetMetadata> unstable = firstUnstable;
+        return unstable.isEmpty() ? watermark : Math.min(unstable.get().messageOffset, watermark);
+    }
+
+    LogOffsetMetadata lastStableMetadata() {
+        // Read once: an update in between must not let the result pass the watermark it was compared with.
+        LogOffsetMetadata watermark = highWatermarkMetadata();
+        Optional<LogOffsetMetadata> unstable = firstUnstable;
+        if (unstable.isEmpty() || unstable.get().messageOffset >= watermark.messageOffset) {
+            return watermark;
+        }
+        if (!unstable.get().messageOffsetOnly()) {
+            return unstable.get();
+        }
+        int truncations = store.truncations();
+        LogOffsetMetadata located = reader.metadataOrBare(unstable.get().messageOffset);
+        synchronized (marksLock) {
+            if (firstUnstable.equals(unstable) && store.truncations() == truncations) {
+                firstUnstable = Optional.of(located);
+            }
+        }
+        return located;
+    }
+
+    LogOffsetSnapshot snapshot() {
+        LogOffsetMetadata stable = lastStableMetadata();
+        LogOffsetMetadata watermark = highWatermarkMetadata();
+        return new LogOffsetSnapshot(logStartOffset, store.end(), watermark, stable);
+    }
+
+    /** Sets the high watermark, held between log start and log end. @return the offset it took */
+    long update(LogOffsetMetadata wanted) {
+        synchronized (lock) {
+            synchronized (marksLock) {
+                set(bounded(wanted));
+                return highWatermark.messageOffset;
+            }
+        }
+    }
+
+    private LogOffsetMetadata bounded(LogOffsetMetadata wanted) {
+        LogOffsetMetadata end = store.end();
+        if (wanted.messageOffset < logStartOffset) {
+            return new LogOffsetMetadata(logStartOffset);
+        }
+        return wanted.messageOffset >= end.messageOffset ? end : wanted;
+    }
+
+    /** As {@link #update}, for a follower: one thread appends, truncates and calls this. @return the new offset, if it changed */
+    OptionalLong maybeUpdate(long offset) {
+        LogOffsetMetadata wanted = new LogOffsetMetadata(offset);
+        return bounded(wanted).messageOffset == highWatermark.messageOffset
+                ? OptionalLong.empty()
+                : OptionalLong.of(update(wanted));
+    }
+
+    /**
+     * Raises the high watermark, or moves it onto a newer segment at the same offset after a roll. Takes no lock when it stays.
+     *
+     * @return the former one, if it was raised
+     * @throws IllegalArgumentException when the new one is beyond the log end
+     */
+    Optional<LogOffsetMetadata> maybeIncrement(LogOffsetMetadata wanted) {
+        if (!isBehind(highWatermark, wanted)) {
+            return Optional.empty();
+        }
+        if (!store.isFlushDue()) {
+            return raise(wanted);
+        }
+        // An append holds the lock until the records that flush.messages counts are on disk.
+        Blocking.begins();
+        synchronized (lock) {
+            return raise(wanted);
+        }
+    }
+
+    private Optional<LogOffsetMetadata> raise(LogOffsetMetadata wanted) {
+        synchronized (marksLock) {
+            if (wanted.messageOffset > store.endOffset()) {
+                throw new IllegalArgumentException("High watermark " + wanted + " of " + store.topicPartition()
+                        + " would exceed the log end offset " + store.end());
+            }
+            LogOffsetMetadata old = highWatermark;
+            if (!isBehind(old, wanted)) {
+                return Optional.empty();
+            }
+            set(wanted);
+            return Optional.of(old);
+        }
+    }
+
+    private static boolean isBehind(LogOffsetMetadata old, LogOffsetMetadata wanted) {
+        return old.messageOffset < wanted.messageOffset
+                || (old.messageOffset == wanted.messageOffset && old.onOlderSegment(wanted));
+    }
+
+    /**
+     * Under the log's lock, after a truncation or a roll: the watermark may not pass the end, nor keep a position on an older segment.
+     */
+    void limitToEnd() {
+        synchronized (marksLock) {
+            if (highWatermark.messageOffset >= store.endOffset()) {
+                set(store.end());
+            }
+        }
+    }
+
+    private void set(LogOffsetMetadata next) {
+        if (next.messageOffset < highWatermark.messageOffset) {
+            LOG.warn(
+                    "The high watermark of {} decreased from {} to {}",
+                    store.topicPartition(),
+                    highWatermark.messageOffset,
+                    next.messageOffset);
+        }
+        highWatermark = next;
+        if (firstUnstable.isPresent()) {
+            refreshFirstUnstable();
+        }
+        listener.onHighWatermarkUpdated(next.messageOffset);
+    }
+
+    /** Under the log's lock: raises the log start. The caller has checked that it does not pass the high watermark. */
+    void raiseLogStart(long offset) {
+        synchronized (marksLock) {
+            moveLogStart(offset);
+            store.raiseRecoveryPoint(offset);
+            producers.onLogStartOffsetIncremented(offset);
+            refreshFirstUnstable();
+        }
+    }
+
+    /** Puts the log start anywhere, as a truncation may have to. */
+    void moveLogStart(long offset) {
+        logStartOffset = offset;
+    }
+
+    /** Under the log's lock: runs what begins, ends or reloads transactions in the producer state. The high watermark stands meanwhile. */
+    void changeTransactions(LogEnvironment.DiskTask change) throws IOException {
+        synchronized (marksLock) {
+            change.run();
+            refreshFirstUnstable();
+        }
+    }
+
+    /** Takes the start of the oldest transaction that is open or not replicated. A reader looks up its position, if that is unknown. */
+    private void refreshFirstUnstable() {
+        producers.onHighWatermarkUpdated(highWatermark.messageOffset);
+        firstUnstable = producers.firstUnstableOffset().map(unstable -> {
+            if (!unstable.messageOffsetOnly() && unstable.messageOffset >= logStartOffset) {
+                return unstable;
+            }
+            long offset = Math.max(unstable.messageOffset, logStartOffset);
+            return firstUnstable
+                    .filter(known -> known.messageOffset == offset)
+                    .orElseGet(() -> new LogOffsetMetadata(offset));
+        });
+    }
+}

@@ -1,0 +1,325 @@
+package io.regent.broker.log.cleaner;
+
+import io.regent.broker.log.LogEnvironment;
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SegmentChunks;
+import io.regent.broker.log.directory.LogDirectories;
+import io.regent.broker.log.directory.LogDirectory;
+import io.regent.common.EssentialThreads;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.storage.internals.log.CleanerConfig;
+import org.apache.kafka.storage.internals.utils.Throttler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Compacts the logs whose cleanup.policy has compact, the dirtiest first, on log.cleaner.threads threads. Any thread
+ * may call it. It needs little memory between passes, and never compacts a log while it is paused.
+ */
+public final class LogCleaner {
+    private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
+
+    /** How often the rate of log.cleaner.io.max.bytes.per.second is checked. */
+    private static final long THROTTLE_CHECK_MS = 300L;
+
+    /** A stop waits this long for passes to notice; they check after each chunk. */
+    private static final long STOP_TIMEOUT_MS = 30_000L;
+
+    /** The cleaner threads under one configuration. Once {@code end} is at 0, they and their passes end. */
+    private record Workers(CleanerConfig config, Throttler throttler, CountDownLatch end) {
+        boolean isOver() {
+            return end.getCount() == 0;
+        }
+    }
+
+    private final Supplier<Collection<PartitionLog>> logs;
+    private final Function<TopicPartition, Optional<PartitionLog>> current;
+    private final LogEnvironment environment;
+    private final CleaningStates states = new CleaningStates();
+    private final CleanerOffsets offsets;
+    private final LogDirectories directories;
+    private final CleanerMetrics metrics;
+    private final Map<TopicPartition, CleaningCandidate> uncleanable = new ConcurrentHashMap<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile Workers shift;
+    private boolean started;
+
+    public LogCleaner(
+            CleanerConfig config,
+            Supplier<Collection<PartitionLog>> logs,
+            Function<TopicPartition, Optional<PartitionLog>> current,
+            LogDirectories directories,
+            LogEnvironment environment) {
+        this.logs = logs;
+        this.current = current;
+        this.environment = environment;
+        this.directories = directories;
+        this.metrics = new CleanerMetrics(environment.time());
+        this.offsets = new CleanerOffsets(directories, current, environment.time());
+        this.shift = shift(config);
+    }
+
+    /** Each has its own throttle, since a thread that waits in one blocks all others that use it. */
+    private Workers shift(CleanerConfig config) {
+        Throttler throttler =
+                new Throttler(config.maxIoBytesPerSecond, THROTTLE_CHECK_MS, "cleaner-io", "bytes", environment.time());
+        return new Workers(config, throttler, new CountDownLatch(1));
+    }
+
+    public synchronized void start() {
+        started = true;
+        Workers present = shift;
+        if (!present.config.enableCleaner) {
+            return;
+        }
+        List<Thread> workers = IntStream.range(0, present.config.numThreads)
+                .mapToObj(i ->
+                        Thread.ofPlatform().name("log-cleaner-" + i).daemon().start(() -> work(present)))
+                .toList();
+        workers.forEach(worker -> EssentialThreads.current().watch(worker, () -> !present.isOver()));
+        threads.addAll(workers);
+        metrics.show(
+                workers, directories.live().stream().map(LogDirectory::path).toList(), uncleanable.values());
+    }
+
+    /**
+     * Starts threads with the new configuration at once, and aborts running passes. Until such a pass notices, it keeps
+     * its log and its memory.
+     */
+    public synchronized void reconfigure(CleanerConfig altered) {
+        Workers former = shift;
+        if (sameWork(former.config, altered)) {
+            return;
+        }
+        shift = shift(altered);
+        former.end.countDown();
+        threads.removeIf(thread -> !thread.isAlive());
+        if (started) {
+            start();
+        }
+    }
+
+    private static boolean sameWork(CleanerConfig one, CleanerConfig other) {
+        return one.numThreads == other.numThreads
+                && one.dedupeBufferSize == other.dedupeBufferSize
+                && one.dedupeBufferLoadFactor == other.dedupeBufferLoadFactor
+                && one.ioBufferSize == other.ioBufferSize
+                && one.maxIoBytesPerSecond == other.maxIoBytesPerSecond
+                && one.backoffMs == other.backoffMs;
+    }
+
+    /** Ends the passes that run. Threads are not interrupted: that would close the files they read. */
+    public synchronized void stop() {
+        started = false;
+        metrics.hide();
+        shift.end.countDown();
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_TIMEOUT_MS);
+        for (Thread thread : threads) {
+            try {
+                TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNs - System.nanoTime());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+        threads.clear();
+    }
+
+    private void work(Workers own) {
+        try {
+            // The pause comes first, as a broker is busy when it starts.
+            while (!own.end.await(own.config.backoffMs, TimeUnit.MILLISECONDS)) {
+                boolean more = true;
+                while (more && !own.isOver()) {
+                    more = cleanCatchingErrors(own);
+                }
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("Cleaner thread interrupted");
+        }
+    }
+
+    private boolean cleanCatchingErrors(Workers own) {
+        try {
+            return cleanDue(own);
+        } catch (RuntimeException | Error e) {
+            // The thread must survive, or no log of this broker would be cleaned again.
+            LOG.error("A cleaning round failed; retrying after log.cleaner.backoff.ms", e);
+            return false;
+        }
+    }
+
+    /** Compacts each log that is due once, on the calling thread. @return whether any was compacted */
+    public boolean cleanDue() {
+        return cleanDue(shift);
+    }
+
+    /** All logs are measured once a round: before each pass, that would cost the square of their number. */
+    private boolean cleanDue(Workers own) {
+        boolean cleaned = false;
+        try {
+            for (PartitionLog log : dueDirtiestFirst()) {
+                cleaned |= !own.isOver() && cleanIfFree(log, own);
+            }
+        } finally {
+            offsets.writeChanges();
+        }
+        return cleaned;
+    }
+
+    private List<PartitionLog> dueDirtiestFirst() {
+        List<CleaningCandidate> measured = new ArrayList<>();
+        logs.get().forEach(log -> candidate(log).ifPresent(measured::add));
+        metrics.searched(measured);
+        return measured.stream()
+                .filter(CleaningCandidate::isDue)
+                .sorted(Comparator.comparingDouble(CleaningCandidate::dirtyRatio)
+                        .reversed())
+                .map(CleaningCandidate::log)
+                .toList();
+    }
+
+    private boolean cleanIfFree(PartitionLog log, Workers own) {
+        if (!states.tryBegin(log.topicPartition())) {
+            return false;
+        }
+        try {
+            // Since it was measured, the log may have been truncated, deleted, or cleaned by another thread.
+            Optional<CleaningCandidate> due = Optional.of(log)
+                    .filter(this::isInUse)
+                    .flatMap(this::candidate)
+                    .filter(CleaningCandidate::isDue);
+            return due.isPresent() && clean(due.get(), own);
+        } finally {
+            states.end(log.topicPartition());
+        }
+    }
+
+    private Optional<CleaningCandidate> candidate(PartitionLog log) {
+        if (!log.config().compact || uncleanable.containsKey(log.topicPartition())) {
+            return Optional.empty();
+        }
+        try {
+            var cleanedTo = offsets.of(log);
+            var candidate = log.store()
+                    .onDisk(
+                            "computing the dirty ratio",
+                            () -> CleaningCandidate.of(
+                                    log, cleanedTo, environment.time().milliseconds()));
+            if (cleanedTo.isPresent() && cleanedTo.getAsLong() != candidate.firstDirty()) {
+                offsets.set(log, candidate.firstDirty());
+            }
+            return Optional.of(candidate);
+        } catch (RuntimeException | Error e) {
+            LOG.atLevel(isInUse(log) ? Level.WARN : Level.DEBUG)
+                    .setCause(e)
+                    .log("Cannot compute the dirty ratio of {}; skipping it in this round", log);
+            return Optional.empty();
+        }
+    }
+
+    private boolean isInUse(PartitionLog log) {
+        return !environment.failures().hasOfflineLogDir(log.logDir())
+                && current.apply(log.topicPartition()).filter(log::equals).isPresent();
+    }
+
+    private boolean clean(CleaningCandidate candidate, Workers own) {
+        PartitionLog log = candidate.log();
+        TopicPartition topicPartition = log.topicPartition();
+        CleanerConfig limits = own.config;
+        int threadCount = Math.max(1, limits.numThreads);
+        SegmentChunks chunks = new SegmentChunks(limits.ioBufferSize / threadCount / 2, own.throttler::maybeThrottle);
+        LogCompaction.Resources resources = new LogCompaction.Resources(
+                limits.dedupeBufferSize / threadCount,
+                limits.dedupeBufferLoadFactor,
+                chunks,
+                own.throttler::maybeThrottle,
+                environment.time().milliseconds());
+        long startMs = environment.time().hiResClockMs();
+        try {
+            LogCompaction.Result result =
+                    new LogCompaction(candidate, resources, () -> throwIfUnwanted(log, own)).run();
+            offsets.set(log, result.cleanedTo());
+            metrics.cleaned(result, startMs);
+            return true;
+        } catch (CleaningStates.CleaningAbortedException e) {
+            LOG.debug("{}", e.getMessage());
+        } catch (IOException | UncheckedIOException | InternalError e) {
+            diskFailed(log, e);
+        } catch (OutOfMemoryError e) {
+            LOG.error(
+                    "The cleaner ran out of memory on {} and will retry. Increase the heap or reduce log.cleaner.dedupe.buffer.size",
+                    topicPartition,
+                    e);
+        } catch (KafkaStorageException e) {
+            LOG.error("Cleaning of {} stopped because its log directory failed", topicPartition, e);
+        } catch (RuntimeException | Error e) {
+            uncleanable.put(topicPartition, candidate);
+            LOG.error("Cannot clean {}; the cleaner skips it until the broker restarts", topicPartition, e);
+        }
+        return false;
+    }
+
+    /** While a pass runs, the topic may get another cleanup.policy. */
+    private void throwIfUnwanted(PartitionLog log, Workers own) {
+        if (own.isOver() || !log.config().compact) {
+            throw new CleaningStates.CleaningAbortedException(log.topicPartition());
+        }
+        states.throwIfAborted(log.topicPartition());
+    }
+
+    private void diskFailed(PartitionLog log, Throwable e) {
+        String message = "Disk error in log directory " + log.logDir() + " while cleaning " + log.topicPartition();
+        environment.diskFailed(log.logDir(), message, e);
+    }
+
+    /** Runs work that removes old segments, unless the log is being cleaned. @return whether it ran */
+    public boolean exclusively(TopicPartition topicPartition, Runnable work) {
+        if (!states.tryBegin(topicPartition)) {
+            return false;
+        }
+        try {
+            work.run();
+        } finally {
+            states.end(topicPartition);
+        }
+        return true;
+    }
+
+    /** Runs work on a log while no pass can run. A running one is aborted first. */
+    public void paused(TopicPartition topicPartition, Runnable work) {
+        states.pause(topicPartition);
+        try {
+            work.run();
+        } finally {
+            states.resume(topicPartition);
+        }
+    }
+
+    /** After a truncation: what was clean beyond {@code offset} is gone. */
+    public void truncated(PartitionLog log, long offset) {
+        offsets.lowerTo(log, offset);
+    }
+
+    /** After a deletion: later logs of the same names start dirty. */
+    public void forget(Collection<PartitionLog> gone) {
+        gone.forEach(log -> uncleanable.remove(log.topicPartition()));
+        offsets.remove(gone);
+    }
+}

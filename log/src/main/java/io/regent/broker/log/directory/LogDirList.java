@@ -1,0 +1,49 @@
+package io.regent.broker.log.directory;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.server.config.ServerLogConfigs;
+
+/** Parses {@code log.dirs}. Stateless; any thread. */
+public final class LogDirList {
+    private static final String IDENTITY = "meta.properties";
+
+    private LogDirList() {}
+
+    /** The directories of {@code log.dirs}, or else of {@code log.dir}. */
+    public static List<Path> of(AbstractConfig config) {
+        String dirs = config.getString(ServerLogConfigs.LOG_DIRS_CONFIG);
+        return parse(dirs == null ? config.getString(ServerLogConfigs.LOG_DIR_CONFIG) : dirs, Path.of(""));
+    }
+
+    /**
+     * The directories as written in the configuration, each once. Empty entries, as from a template with an empty variable, are
+     * ignored.
+     *
+     * @param working the working directory. An empty entry before others stands for it if it contains logs already, since their
+     *     partitions would be missing otherwise
+     */
+    public static List<Path> parse(String text, Path working) {
+        Map<Path, Path> byPlace = new LinkedHashMap<>();
+        String upToTheLast = text.replaceAll("[\\s,]+$", "");
+        if (upToTheLast.isEmpty()) {
+            return List.of();
+        }
+        for (String entry : upToTheLast.trim().split("\\s*,\\s*", -1)) {
+            if (!entry.isEmpty()) {
+                add(Path.of(entry), byPlace);
+            } else if (Files.exists(working.resolve(IDENTITY))) {
+                add(working.toAbsolutePath(), byPlace);
+            }
+        }
+        return List.copyOf(byPlace.values());
+    }
+
+    private static void add(Path dir, Map<Path, Path> byPlace) {
+        byPlace.putIfAbsent(dir.toAbsolutePath().normalize(), dir);
+    }
+}

@@ -1,0 +1,323 @@
+package io.regent.broker.log.manager;
+
+import io.regent.broker.log.LogDirNames;
+import io.regent.broker.log.LogEnvironment;
+import io.regent.broker.log.LogMaintenance;
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.cleaner.LogCleaner;
+import io.regent.broker.log.directory.LogDirFailureListener;
+import io.regent.broker.log.directory.LogDirectories;
+import io.regent.broker.log.directory.LogDirectory;
+import io.regent.common.EssentialThreads;
+import java.io.File;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.util.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Background work on logs: retention, flushing, checkpoints, removal of deleted logs, and what follows a directory's
+ * failure. Its tasks run on the scheduler and on one thread that waits for failures; any thread may call it. It never
+ * creates a log.
+ */
+final class LogHousekeeping {
+    private static final Logger LOG = LoggerFactory.getLogger(LogHousekeeping.class);
+
+    private final LogManager manager;
+    private final LogDirectories directories;
+    private final LogEnvironment environment;
+    private final LogManagerSettings settings;
+    private final List<ScheduledFuture<?>> tasks = new CopyOnWriteArrayList<>();
+    private final Object checkpointLock = new Object();
+    private final Set<String> checkpointsDue = ConcurrentHashMap.newKeySet();
+    private final LogCleaner cleaner;
+    private boolean checkpointsClosed;
+    private volatile Thread failureWatch;
+
+    LogHousekeeping(
+            LogManager manager, LogDirectories directories, LogEnvironment environment, LogManagerSettings settings) {
+        this.manager = manager;
+        this.directories = directories;
+        this.environment = environment;
+        this.settings = settings;
+        this.cleaner = new LogCleaner(settings.cleaner(), manager::allLogs, manager::getLog, directories, environment);
+    }
+
+    void start(LogDirFailureListener listener) {
+        failureWatch =
+                Thread.ofPlatform().daemon().name("log-dir-failure-watch").start(() -> watchFailures(listener));
+        EssentialThreads.current().watch(failureWatch);
+        LogManagerSettings.Intervals intervals = settings.intervals();
+        every("log-retention", this::deleteOldSegments, intervals.retentionCheckMs());
+        every("log-flush", this::flushDirty, intervals.flushCheckMs());
+        every("log-recovery-points", this::checkpointRecoveryPoints, intervals.recoveryPointCheckpointMs());
+        every("log-starts", this::checkpointLogStarts, intervals.logStartCheckpointMs());
+        every(
+                "producer-expiration",
+                this::removeExpiredProducers,
+                settings.producers().expirationCheckMs());
+        cleaner.start();
+    }
+
+    private void every(String name, Runnable task, long periodMs) {
+        Scheduler scheduler = environment.scheduler();
+        tasks.add(scheduler.schedule(name, task, settings.intervals().initialDelayMs(), periodMs));
+    }
+
+    void stop() {
+        tasks.forEach(task -> task.cancel(false));
+        synchronized (checkpointLock) {
+            // A checkpoint task that runs late would find no logs any more, and write empty files.
+            checkpointsClosed = true;
+        }
+        cleaner.stop();
+        Thread watch = failureWatch;
+        if (watch != null) {
+            watch.interrupt();
+        }
+    }
+
+    /** An error of one log must not affect the others. */
+    private void forEachLog(Consumer<PartitionLog> work) {
+        for (PartitionLog log : manager.logsAndCopies()) {
+            try {
+                work.accept(log);
+            } catch (KafkaStorageException e) {
+                LOG.debug("Periodic maintenance skipped {}", log, e);
+            } catch (RuntimeException | Error e) {
+                LOG.error("Periodic maintenance skipped {}", log, e);
+            }
+        }
+    }
+
+    int deleteOldSegments() {
+        int[] removed = {0};
+        // A log that is being cleaned has its turn next time.
+        forEachLog(log -> cleaner.exclusively(log.topicPartition(), () -> removed[0] += log.deleteOldSegments()));
+        return removed[0];
+    }
+
+    LogCleaner cleaner() {
+        return cleaner;
+    }
+
+    /** Truncates a log. The cleaner forgets what it had cleaned beyond the offset. */
+    LogMaintenance.Truncated truncate(PartitionLog log, long offset) {
+        if (offset >= log.store().active().baseOffset()) {
+            // The active segment is never cleaned.
+            return log.truncateTo(offset);
+        }
+        LogMaintenance.Truncated[] truncated = new LogMaintenance.Truncated[1];
+        cleaner.paused(log.topicPartition(), () -> {
+            truncated[0] = log.truncateTo(offset);
+            cleaner.truncated(log, log.store().active().baseOffset());
+        });
+        return truncated[0];
+    }
+
+    void truncateFullyAndStartAt(PartitionLog log, long offset, OptionalLong logStartOffset) {
+        cleaner.paused(log.topicPartition(), () -> {
+            log.truncateFullyAndStartAt(offset, logStartOffset);
+            cleaner.truncated(log, offset);
+        });
+    }
+
+    private void flushDirty() {
+        forEachLog(log -> {
+            if (log.store().msSinceFlush() >= log.config().flushMs) {
+                log.flush();
+            }
+        });
+    }
+
+    private void removeExpiredProducers() {
+        long nowMs = environment.time().milliseconds();
+        forEachLog(log -> log.producers().removeExpired(nowMs));
+    }
+
+    private void checkpointRecoveryPoints() {
+        directories.live().forEach(dir -> checkpointRecoveryPoints(dir.path()));
+    }
+
+    private void checkpointLogStarts() {
+        directories.live().forEach(dir -> checkpointLogStarts(dir.path()));
+    }
+
+    void checkpointRecoveryPoints(String path) {
+        checkpoint(path, "writing recovery points", LogDirectory::checkpointRecoveryPoints);
+    }
+
+    void checkpointLogStarts(String path) {
+        checkpoint(path, "writing log start offsets", LogDirectory::checkpointLogStarts);
+    }
+
+    @FunctionalInterface
+    private interface Checkpoint {
+        void write(LogDirectory dir, List<PartitionLog> logs) throws IOException;
+    }
+
+    private void checkpoint(String path, String what, Checkpoint checkpoint) {
+        directories
+                .find(path)
+                .ifPresent(dir -> onDisk(dir, what, () -> {
+                    synchronized (checkpointLock) {
+                        if (!checkpointsClosed) {
+                            checkpoint.write(dir, logsIn(path));
+                        }
+                    }
+                }));
+    }
+
+    void checkpointAll(String path) {
+        checkpointRecoveryPoints(path);
+        checkpointLogStarts(path);
+    }
+
+    /** Schedules the same checkpoint, for callers that must not block. Calls made meanwhile share one write. */
+    void checkpointLater(String path) {
+        if (checkpointsDue.add(path)) {
+            environment.later(
+                    "checkpoints",
+                    () -> {
+                        checkpointsDue.remove(path);
+                        checkpointAll(path);
+                    },
+                    0L);
+        }
+    }
+
+    private List<PartitionLog> logsIn(String path) {
+        return manager.logsAndCopies().stream()
+                .filter(log -> log.logDir().equals(path))
+                .toList();
+    }
+
+    void onDisk(LogDirectory dir, String what, LogEnvironment.DiskTask work) {
+        directories.onDisk(dir, what, work);
+    }
+
+    /** Renames a log that has left the manager's map, and removes it later. The caller must also remove it from the cleaner. */
+    void retireLog(PartitionLog log) {
+        try {
+            cleaner.paused(log.topicPartition(), log::renameForDeletion);
+        } catch (RuntimeException e) {
+            abandon(log);
+            throw e;
+        }
+        removeLater(log);
+    }
+
+    /**
+     * Marks a log that could not be opened, so that the next start removes it. A later log of its name must not inherit
+     * its offsets.
+     */
+    void retireUnopened(TopicPartition topicPartition, File dir) {
+        File retired = new File(dir.getParentFile(), LogDirNames.forDeletion(topicPartition));
+        environment.onDisk(
+                dir.getParent(),
+                () -> "renaming " + dir,
+                () -> Utils.atomicMoveWithFallback(dir.toPath(), retired.toPath()));
+        directories.find(dir.getParent()).ifPresent(directory -> directory.forget(topicPartition));
+        checkpointAll(dir.getParent());
+    }
+
+    /** Renames a log that has left the manager's map, and closes its files later: reads may be in flight. */
+    void keepAside(PartitionLog log) {
+        log.flush();
+        cleaner.paused(log.topicPartition(), log::renameForKeeping);
+        log.refuseWrites();
+        environment.later(
+                "close-stray-log", log::closeHandlers, manager.settings().defaultLogConfig().fileDeleteDelayMs);
+    }
+
+    /** Renames a copy that is not wanted any more, and removes it later. The cleaner never touched it. */
+    void retireCopy(PartitionLog copy) {
+        copy.renameForDeletion();
+        removeLater(copy);
+    }
+
+    /**
+     * Puts a copy in the place of its log, which is removed later.
+     *
+     * @throws KafkaStorageException when a disk fails; if it is the copy's, the log is in its place again
+     */
+    void replace(PartitionLog former, PartitionLog copy) {
+        cleaner.paused(former.topicPartition(), () -> {
+            former.renameForDeletion();
+            try {
+                copy.renameToCurrent();
+            } catch (KafkaStorageException e) {
+                former.renameToCurrent();
+                throw e;
+            }
+        });
+        // The copy may have records from before the log was cleaned.
+        cleaner.forget(List.of(former));
+        removeLater(former);
+    }
+
+    private void removeLater(PartitionLog log) {
+        environment.later("delete-log", () -> remove(log), manager.settings().defaultLogConfig().fileDeleteDelayMs);
+    }
+
+    /** Closes a failed directory's log later. Its index files stay mapped until reads in flight have surely ended. */
+    void abandon(PartitionLog log) {
+        log.refuseWrites();
+        environment.later(
+                "close-failed-log", log::closeHandlers, manager.settings().defaultLogConfig().fileDeleteDelayMs);
+    }
+
+    private static void remove(PartitionLog log) {
+        try {
+            log.delete();
+            LOG.info("Removed {}", log.dir());
+        } catch (KafkaStorageException e) {
+            LOG.error("Failed to remove {}; it will be removed at the next start", log.dir(), e);
+        }
+    }
+
+    private void watchFailures(LogDirFailureListener listener) {
+        try {
+            while (true) {
+                String path = environment.failures().takeNextOfflineLogDir();
+                runCatchingErrors(path, () -> failed(path, listener));
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("No longer watching for failed log directories");
+        }
+    }
+
+    private void failed(String path, LogDirFailureListener listener) {
+        Set<TopicPartition> lost = manager.dropLogsOf(path);
+        boolean wasLast = directories.drop(path);
+        LOG.error(
+                "Log directory {} is offline. Its {} partitions are unavailable on this broker until it restarts: {}",
+                path,
+                lost.size(),
+                lost);
+        runCatchingErrors(path, () -> listener.logDirFailed(path, lost));
+        if (wasLast) {
+            LOG.error("All log directories are offline");
+            runCatchingErrors(path, listener::noLogDirLeft);
+        }
+    }
+
+    private static void runCatchingErrors(String path, Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException | Error e) {
+            // This thread must survive to report the next directory's failure.
+            LOG.error("Error while handling the failure of log directory {}", path, e);
+        }
+    }
+}

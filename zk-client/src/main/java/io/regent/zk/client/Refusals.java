@@ -1,0 +1,192 @@
+package io.regent.zk.client;
+
+import com.google.common.base.Throwables;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLException;
+import javax.security.auth.login.LoginContext;
+import javax.security.auth.login.LoginException;
+import org.apache.zookeeper.SaslClientCallbackHandler;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.ZooKeeperSaslClient;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out why ZooKeeper does not accept a client. ZooKeeper's client only logs the cause, and tries again. Stateless; any
+ * thread.
+ */
+final class Refusals {
+
+    static final String LOGIN_REQUIRED = "ZooKeeper requires a SASL login. Set " + ZkSecurity.JAAS_CONFIG
+            + ", or add a section Client to the JAAS file (-Djava.security.auth.login.config)";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+
+    /** How long a client tries by itself before the servers are examined, and the pause between two examinations. */
+    private static final long EXAMINE_AFTER_MS = 1_500;
+
+    private static final int PROBE_TIMEOUT_MS = 3_000;
+
+    private Refusals() {}
+
+    /**
+     * Waits for a client's first session. Fails early if no server's TLS fits the client's. Blocks.
+     *
+     * @param first fails if the login does
+     * @throws ZkRefusedException if the login or a TLS handshake has failed, and there is no session
+     */
+    static <T> T await(CompletableFuture<T> first, String connect, ZkSecurity security, long timeoutMs)
+            throws ZkRefusedException, TimeoutException, InterruptedException {
+        AtomicReference<String> fault = new AtomicReference<>();
+        examineLater(first, connect, security, fault);
+        try {
+            return first.get(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof ZkRefusedException refused
+                    ? refused
+                    : new ZkRefusedException(ofLogin(security));
+        } catch (TimeoutException e) {
+            if (fault.get() != null) {
+                throw new ZkRefusedException(fault.get());
+            }
+            throw e;
+        } finally {
+            first.cancel(false);
+        }
+    }
+
+    /** Repeats until {@code first} is done. A server that hangs blocks only the examining thread. */
+    private static void examineLater(
+            CompletableFuture<?> first, String connect, ZkSecurity security, AtomicReference<String> fault) {
+        Runnable examine = () -> {
+            List<InetSocketAddress> servers = new ConnectStringParser(connect).getServerAddresses();
+            List<String> faults = servers.stream()
+                    .flatMap(server -> ofHandshake(server, security).stream())
+                    .toList();
+            fault.set(faults.isEmpty() ? null : faults.getFirst());
+            if (faults.size() == servers.size()) {
+                first.completeExceptionally(new ZkRefusedException(faults.getFirst()));
+            }
+            examineLater(first, connect, security, fault);
+        };
+        CompletableFuture.delayedExecutor(EXAMINE_AFTER_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> {
+                    if (!first.isDone()) {
+                        Thread.ofPlatform().daemon().name("zookeeper-examine").start(examine);
+                    }
+                });
+    }
+
+    /** Over TLS, a client may report a rejected login only as a lost connection, since the server closes it at once. */
+    static boolean wasLoginRejected(ZooKeeper client) {
+        ZooKeeperSaslClient sasl = client.getSaslClient();
+        return sasl != null && sasl.isFailed();
+    }
+
+    /** Logs for each server why the TLS handshake fails, if it does. Does not block. */
+    static void logHandshakes(ZkSettings settings) {
+        Thread.ofPlatform()
+                .daemon()
+                .name("zookeeper-examine")
+                .start(() -> new ConnectStringParser(settings.connect())
+                        .getServerAddresses()
+                        .forEach(server -> ofHandshake(server, settings.security())
+                                .ifPresent(fault -> LOG.error("Cannot connect: {}", fault))));
+    }
+
+    /** What is wrong between this client and this server; empty if nothing is, or the server cannot be reached. Blocks. */
+    private static Optional<String> ofHandshake(InetSocketAddress server, ZkSecurity security) {
+        String name = "ZooKeeper at " + server.getHostString() + ":" + server.getPort();
+        try {
+            if (isText(ServerStatus.read(server.getHostString(), server.getPort(), security, PROBE_TIMEOUT_MS))) {
+                return Optional.empty();
+            }
+        } catch (ConnectException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            if (isDecision(e)) {
+                return Optional.of("the TLS handshake with " + name + " failed: " + e.getMessage() + ". " + remedy(e)
+                        + security.keyFault().map(fault -> ". " + fault).orElse(""));
+            }
+        }
+        // A server that expects the other protocol closes the connection, or waits for more bytes.
+        if (security.hasTls()) {
+            return speaksPlaintext(server)
+                    ? Optional.of(name + " does not use TLS on this port, but " + ZkTls.ENABLE
+                            + " is true. Connect to its secureClientPort")
+                    : Optional.empty();
+        }
+        return speaksTls(server)
+                ? Optional.of(name + " expects TLS on this port. Set " + ZkTls.ENABLE
+                        + "=true and zookeeper.ssl.truststore.location")
+                : Optional.empty();
+    }
+
+    /** Whether either side has rejected the other, unlike a server that closes connections while it starts. */
+    private static boolean isDecision(IOException e) {
+        return e instanceof SSLException
+                && (rejectsServer(e)
+                        || String.valueOf(e.getMessage()).matches(".*(fatal alert|No appropriate protocol).*"));
+    }
+
+    private static boolean rejectsServer(IOException e) {
+        return Throwables.getCausalChain(e).stream().anyMatch(CertificateException.class::isInstance);
+    }
+
+    private static String remedy(IOException e) {
+        return rejectsServer(e)
+                ? "The server's certificate must be valid, be signed by one in zookeeper.ssl.truststore.location, and name"
+                        + " the host that is connected to (" + ZkTls.IDENTIFICATION + ")"
+                : "Check that the server trusts the certificate in " + ZkTls.KEY_STORE + ".location, and that it"
+                        + " supports zookeeper.ssl.enabled.protocols and zookeeper.ssl.cipher.suites";
+    }
+
+    private static boolean isText(String response) {
+        return !response.isEmpty() && Character.isLetter(response.charAt(0));
+    }
+
+    private static boolean speaksPlaintext(InetSocketAddress server) {
+        try {
+            return isText(
+                    ServerStatus.read(server.getHostString(), server.getPort(), ZkSecurity.NONE, PROBE_TIMEOUT_MS));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static boolean speaksTls(InetSocketAddress server) {
+        try {
+            Optional<ZkSecurity> defaults = Optional.of(ZkSecurity.NONE);
+            return isText(ServerStatus.read(server.getHostString(), server.getPort(), defaults, PROBE_TIMEOUT_MS));
+        } catch (IOException e) {
+            return isDecision(e);
+        }
+    }
+
+    /** Why a login has failed. Repeats its local part, which for Kerberos blocks until the KDC responds. */
+    private static String ofLogin(ZkSecurity security) {
+        if (security.login().isEmpty()) {
+            return LOGIN_REQUIRED;
+        }
+        ZkSecurity.Login login = security.login().get();
+        try {
+            new LoginContext(login.section(), new SaslClientCallbackHandler(null, "Client")).login();
+        } catch (LoginException e) {
+            return "the login for ZooKeeper with " + login.origin() + " failed: "
+                    + String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        }
+        return "ZooKeeper rejected the SASL login with " + login.origin() + ". Check the user name and password, or"
+                + " for Kerberos that the KDC knows the server as zookeeper/<host>; and that the server has SASL enabled";
+    }
+}

@@ -1,0 +1,101 @@
+package io.regent.zk.client;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/** Sends four-letter words to a server, which need no login. Stateless; any thread. */
+public final class ServerStatus {
+
+    private static final int MAX_REPLY_BYTES = 4_096;
+
+    private static final Pattern ZXID = Pattern.compile("^Zxid: 0x([0-9a-f]{1,16})$", Pattern.MULTILINE);
+
+    private ServerStatus() {}
+
+    /** The last transaction that the server has applied; empty if it is not serving, or does not allow {@code srvr}. */
+    static OptionalLong zxid(String response) {
+        Matcher line = ZXID.matcher(response);
+        return line.find() ? OptionalLong.of(Long.parseUnsignedLong(line.group(1), 16)) : OptionalLong.empty();
+    }
+
+    /**
+     * The server's response to {@code srvr}, the only word that is allowed by default. Blocks.
+     *
+     * @param timeoutMs limit for connecting, and for each read
+     * @throws SSLException if the TLS handshake fails
+     */
+    public static String read(String host, int port, ZkSecurity security, int timeoutMs) throws IOException {
+        return read(host, port, security.hasTls() ? Optional.of(security) : Optional.empty(), timeoutMs);
+    }
+
+    /** The server's response to {@code conf}, which is a refusal unless its {@code 4lw.commands.whitelist} has that word. Blocks. */
+    public static String readConfiguration(String host, int port, ZkSecurity security, int timeoutMs)
+            throws IOException {
+        return send("conf", host, port, Optional.of(security).filter(ZkSecurity::hasTls), timeoutMs);
+    }
+
+    /** @param tls empty for plaintext; {@link ZkSecurity#NONE} for TLS with the JDK's defaults */
+    static String read(String host, int port, Optional<ZkSecurity> tls, int timeoutMs) throws IOException {
+        return send("srvr", host, port, tls, timeoutMs);
+    }
+
+    /** As {@link #read}, for a caller that queries often and keeps its TLS context. */
+    static String readWith(TlsContexts contexts, InetSocketAddress server, ZkSecurity security, int timeoutMs)
+            throws IOException {
+        Optional<ZkSecurity> tls = Optional.of(security).filter(ZkSecurity::hasTls);
+        return send("srvr", server.getHostString(), server.getPort(), tls, contexts, timeoutMs);
+    }
+
+    /** Provides the context of a TLS connection. */
+    interface TlsContexts {
+        SSLContext of(ZkSecurity security) throws SSLException;
+    }
+
+    private static String send(String word, String host, int port, Optional<ZkSecurity> tls, int timeoutMs)
+            throws IOException {
+        return send(word, host, port, tls, ClientConfig::tlsContext, timeoutMs);
+    }
+
+    private static String send(
+            String word, String host, int port, Optional<ZkSecurity> tls, TlsContexts contexts, int timeoutMs)
+            throws IOException {
+        try (Socket plain = new Socket()) {
+            plain.setSoTimeout(timeoutMs);
+            plain.setTcpNoDelay(true);
+            plain.connect(new InetSocketAddress(host, port), timeoutMs);
+            try (Socket socket = tls.isPresent() ? withTls(plain, host, tls.get(), contexts) : plain) {
+                socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+                return new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), StandardCharsets.US_ASCII);
+            }
+        }
+    }
+
+    private static Socket withTls(Socket plain, String host, ZkSecurity security, TlsContexts contexts)
+            throws IOException {
+        ClientConfig config = new ClientConfig(security);
+        SSLSocket socket =
+                (SSLSocket) contexts.of(security).getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+        SSLParameters parameters = socket.getSSLParameters();
+        if (config.getBoolean(ZkTls.VERIFY_HOST_PROPERTY)) {
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        }
+        list(config, ZkTls.PROTOCOLS_PROPERTY).ifPresent(parameters::setProtocols);
+        list(config, ZkTls.CIPHERS_PROPERTY).ifPresent(parameters::setCipherSuites);
+        socket.setSSLParameters(parameters);
+        return socket;
+    }
+
+    private static Optional<String[]> list(ClientConfig config, String property) {
+        return Optional.ofNullable(config.getProperty(property)).map(value -> value.split(",", -1));
+    }
+}

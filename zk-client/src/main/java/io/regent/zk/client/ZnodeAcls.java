@@ -1,0 +1,50 @@
+package io.regent.zk.client;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.proto.CreateRequest;
+
+/** The ACL of each znode that Regent creates, by Apache Kafka's rules. No other class chooses one. Pure. */
+public final class ZnodeAcls {
+
+    /** Consumers that store offsets in ZooKeeper create their own znodes below it. */
+    private static final String CONSUMERS = "/consumers";
+
+    /** Paths that begin like these hold credentials, encrypted passwords and tokens. */
+    private static final List<String> SECRET = List.of("/config/users", "/config/brokers", "/delegation_token/tokens");
+
+    // ZooKeeper's client asks whether an ACL contains null, for which List.of throws.
+    private static final List<ACL> WORLD_READS =
+            Collections.unmodifiableList(Arrays.asList(Ids.CREATOR_ALL_ACL.getFirst(), Ids.READ_ACL_UNSAFE.getFirst()));
+
+    private ZnodeAcls() {}
+
+    /** @param path relative to the chroot */
+    static List<ACL> of(String path, boolean setAcl) {
+        if (!setAcl || path.equals(CONSUMERS)) {
+            return Ids.OPEN_ACL_UNSAFE;
+        }
+        return SECRET.stream().anyMatch(path::startsWith) ? Ids.CREATOR_ALL_ACL : WORLD_READS;
+    }
+
+    /** An operation for {@link ZkHandle#multi}, which gives the znode its ACL. */
+    public static Op create(String path, byte[] data, CreateMode mode) {
+        return Op.create(path, data, of(path, false), mode);
+    }
+
+    /** The same operations, of which each create has the ACL of its path under {@code zookeeper.set.acl=true}. */
+    static List<Op> secured(List<Op> ops) {
+        return ops.stream().map(ZnodeAcls::secured).toList();
+    }
+
+    private static Op secured(Op op) {
+        return op instanceof Op.Create && op.toRequestRecord() instanceof CreateRequest create
+                ? Op.create(create.getPath(), create.getData(), of(create.getPath(), true), create.getFlags())
+                : op;
+    }
+}

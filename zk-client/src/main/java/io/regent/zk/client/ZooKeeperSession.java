@@ -1,0 +1,305 @@
+package io.regent.zk.client;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.client.ConnectStringParser;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link ZkSession} over ZooKeeper's own client. The node opens and closes it, from any thread; it ends a session only
+ * when it is asked to.
+ */
+public final class ZooKeeperSession implements ZkSession, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperSession.class);
+
+    /** How long {@link #close} waits for ZooKeeper to end the session. After that the session expires by itself. */
+    private static final long CLOSE_WAIT_MS = 3_000;
+
+    private final ZkSettings settings;
+    private final ExecutorThread thread;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<ZkHandle> firstSession = new CompletableFuture<>();
+
+    /** Only {@link #executeOnNetworkThread} reads it on another thread. */
+    private volatile SessionKeeper keeper;
+
+    /** The session, from its first connection until its expiry. */
+    private Optional<ZkHandle> handle = Optional.empty();
+
+    /** The server that was left last because of its data. */
+    private Optional<InetSocketAddress> wrongServer = Optional.empty();
+
+    private boolean connected;
+    /** Whether the chroot exists, without which listeners could do nothing. */
+    private boolean ready;
+
+    private volatile State state = State.CONNECTING;
+    private volatile boolean closed;
+    private volatile LongConsumer latenciesMs = latencyMs -> {};
+
+    /**
+     * @param name identifies the node in names of threads
+     */
+    public ZooKeeperSession(ZkSettings settings, String name) {
+        this.settings = settings;
+        this.thread = new ExecutorThread("zookeeper-session-" + name);
+    }
+
+    @Override
+    public void addListener(Listener listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public void removeListener(Listener listener) {
+        listeners.remove(listener);
+    }
+
+    /**
+     * Opens the session, and creates the chroot if it is missing. Blocks.
+     *
+     * @throws ZkUnreachableException when ZooKeeper does not respond in time, or the TLS handshake or the login fails
+     */
+    public void connect() {
+        connect(true);
+    }
+
+    /** As {@link #connect()}, which creates a missing chroot. */
+    public void connect(boolean createsChroot) {
+        try {
+            requireValid(settings);
+            thread.execute(this::open);
+            ZkHandle first = Refusals.await(
+                    firstSession, settings.connect(), settings.security(), settings.connectionTimeoutMs());
+            if (createsChroot
+                    && !settings.chroot().isEmpty()
+                    && first.read("/")
+                            .get(settings.connectionTimeoutMs(), TimeUnit.MILLISECONDS)
+                            .isEmpty()) {
+                Chroot.create(settings);
+            }
+        } catch (ZkRefusedException e) {
+            close();
+            throw ZkUnreachableException.unusable(settings, e);
+        } catch (ExecutionException e) {
+            close();
+            ZkFailure failure = ZkFailure.of(e);
+            throw failure.outcomeUnknown()
+                    ? ZkUnreachableException.timedOut(settings)
+                    : ZkUnreachableException.unusable(settings, failure);
+        } catch (TimeoutException e) {
+            close();
+            throw ZkUnreachableException.timedOut(settings);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            close();
+            throw ZkUnreachableException.timedOut(settings);
+        } catch (ZkUnreachableException e) {
+            close();
+            throw e;
+        }
+        thread.execute(() -> {
+            ready = true;
+            handle.ifPresent(present -> announce(listener -> listener.began(present)));
+        });
+    }
+
+    private static void requireValid(ZkSettings settings) {
+        try {
+            var unused = new ConnectStringParser(settings.connect());
+        } catch (IllegalArgumentException e) {
+            throw ZkUnreachableException.unusable(settings, e);
+        }
+    }
+
+    /** Reports how long each successful call takes from now on. Any thread. */
+    public void timeCalls(LongConsumer latenciesMs) {
+        this.latenciesMs = latenciesMs;
+    }
+
+    /** The states of ZooKeeper's client, by its own names. A lost connection or session is {@code CONNECTING} again. */
+    public enum State {
+        CONNECTING,
+        CONNECTED,
+        CLOSED
+    }
+
+    /** Any thread. */
+    public State state() {
+        return state;
+    }
+
+    @Override
+    public Optional<ZkHandle> handle() {
+        return handle;
+    }
+
+    @Override
+    public boolean isConnected() {
+        return connected;
+    }
+
+    @Override
+    public void leaveServer() {
+        if (!connected) {
+            return;
+        }
+        // The next server must get neither this session's id nor the last zxid seen here: it might refuse both.
+        release().ifPresent(last -> {
+            wrongServer = last.servers().connected();
+            Thread.ofPlatform().daemon().name("zookeeper-close").start(() -> endSession(last));
+        });
+        state = State.CONNECTING;
+        announce(Listener::expired);
+        open();
+    }
+
+    @Override
+    public SessionThread thread() {
+        return thread;
+    }
+
+    @Override
+    public ZkSettings settings() {
+        return settings;
+    }
+
+    /**
+     * Runs the task on the thread that talks to ZooKeeper, if there is a connection. Nothing is sent while it blocks, so the
+     * session may expire. To be called after {@link #connect}; any thread.
+     */
+    public void executeOnNetworkThread(Runnable task) {
+        keeper.handle().zooKeeper.executeOnNetworkThread(task);
+    }
+
+    /**
+     * Closes the connection without ending the session, as the end of this process would: ZooKeeper keeps the session's ephemeral
+     * znodes until it expires. {@link #close} still has to follow. Blocks for a few seconds at most; any thread.
+     */
+    public void abandon() {
+        end(SessionClient::abandonSession);
+    }
+
+    /**
+     * Ends the session. If ZooKeeper can be reached, it removes the session's ephemeral znodes at once. Blocks for a few
+     * seconds at most.
+     */
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        end(ZooKeeperSession::endSession);
+        thread.close();
+        state = State.CLOSED;
+    }
+
+    private static void endSession(SessionClient last) {
+        try {
+            last.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** The last client may wait for ZooKeeper's reply. A server that hangs must not keep the node from shutting down. */
+    private void end(Consumer<SessionClient> ending) {
+        CompletableFuture<Optional<SessionClient>> last = new CompletableFuture<>();
+        thread.execute(() -> last.complete(release()));
+        CompletableFuture<Void> ended = last.thenAcceptAsync(
+                client -> client.ifPresent(ending),
+                task -> Thread.ofPlatform().daemon().name("zookeeper-close").start(task));
+        try {
+            ended.get(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.warn(
+                    "The ZooKeeper connection did not close within {} ms; ZooKeeper will expire the session",
+                    CLOSE_WAIT_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Optional<SessionClient> release() {
+        handle = Optional.empty();
+        connected = false;
+        return Optional.ofNullable(keeper).flatMap(SessionKeeper::release);
+    }
+
+    private void open() {
+        keeper = new SessionKeeper(settings, thread, new Observer(), wrongServer);
+    }
+
+    private final class Observer implements SessionKeeper.Listener {
+        @Override
+        public void callSucceeded(long latencyMs) {
+            latenciesMs.accept(latencyMs);
+        }
+
+        @Override
+        public void connected() {
+            connected = true;
+            state = State.CONNECTED;
+            ZkHandle present = keeper.handle();
+            String id = Long.toHexString(present.sessionId());
+            if (handle.isEmpty()) {
+                LOG.info("Opened ZooKeeper session 0x{}", id);
+                handle = Optional.of(present);
+                announce(listener -> listener.began(present));
+            } else {
+                LOG.info("Reconnected ZooKeeper session 0x{}", id);
+                announce(listener -> listener.reconnected(present));
+            }
+        }
+
+        @Override
+        public void accepted() {
+            firstSession.complete(keeper.handle());
+        }
+
+        @Override
+        public void refused() {
+            firstSession.completeExceptionally(new ZkFailure(Code.AUTHFAILED, "/"));
+        }
+
+        @Override
+        public void disconnected() {
+            connected = false;
+            state = State.CONNECTING;
+            LOG.warn("Lost the connection to ZooKeeper; reconnecting with the same session");
+            announce(Listener::suspended);
+        }
+
+        @Override
+        public void expired() {
+            // A session whose login never succeeded has not begun for the listeners.
+            boolean began = handle.isPresent();
+            connected = false;
+            handle = Optional.empty();
+            state = State.CONNECTING;
+            LOG.warn("The ZooKeeper session has expired; opening a new one");
+            if (began) {
+                announce(Listener::expired);
+            }
+            open();
+        }
+    }
+
+    private void announce(Consumer<Listener> event) {
+        if (ready) {
+            listeners.forEach(event);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** TLS and SASL for a ZooKeeper server in this JVM. */
+package io.regent.zk.server;

@@ -1,0 +1,47 @@
+package io.regent.zk.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.testing.TestPorts;
+import java.io.IOException;
+import java.util.concurrent.TimeoutException;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.test.TestingServer;
+import org.apache.zookeeper.KeeperException;
+import org.junit.jupiter.api.Test;
+
+class CuratorsTest {
+    private static final int TIMEOUT_MS = 20_000;
+
+    @Test
+    void aZnodeHasNoDataUnlessGivenAny() throws Exception {
+        try (TestingServer server = new TestingServer(TestPorts.next());
+                CuratorFramework curator =
+                        Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE)) {
+            curator.create().forPath("/a");
+            assertThat(curator.getData().forPath("/a")).isEmpty();
+        }
+    }
+
+    @Test
+    void callsAndNewConnectionsFailOnceTheServerHasStopped() throws Exception {
+        try (TestingServer server = new TestingServer(TestPorts.next());
+                CuratorFramework curator =
+                        Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE)) {
+            server.stop();
+
+            assertThatThrownBy(() -> curator.getData().forPath("/"))
+                    .isInstanceOf(KeeperException.ConnectionLossException.class);
+            assertThatThrownBy(() -> Curators.connect(server.getConnectString(), TIMEOUT_MS, 200, ZkSecurity.NONE))
+                    .isInstanceOf(TimeoutException.class);
+        }
+    }
+
+    @Test
+    void aMalformedConnectStringIsReportedWithItsCause() {
+        assertThatThrownBy(() -> Curators.connect("127.0.0.1:port", TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE))
+                .isInstanceOf(IOException.class)
+                .hasCauseInstanceOf(NumberFormatException.class);
+    }
+}

@@ -1,2 +1,0 @@
-/** Notices when a thread that a node needs has died. */
-package io.regent.controller.threads;

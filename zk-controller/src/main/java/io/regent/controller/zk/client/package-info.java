@@ -1,2 +1,0 @@
-/** ZooKeeper's client as Regent uses it: sessions, reads and writes in batches, watches. */
-package io.regent.controller.zk.client;

@@ -1,8 +1,0 @@
-package io.regent.controller.zk.client;
-
-class RealZkSessionTest extends ZkSessionContract {
-    @Override
-    ZkEnvironment open() {
-        return new RealZkEnvironment();
-    }
-}

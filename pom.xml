@@ -4,7 +4,7 @@
 
   <groupId>io.regent</groupId>
   <artifactId>regent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Regent</name>
   <description>A Kafka-compatible broker cluster with a ZooKeeper-elected controller</description>

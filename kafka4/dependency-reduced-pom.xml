@@ -3,7 +3,7 @@
   <parent>
     <artifactId>regent</artifactId>
     <groupId>io.regent</groupId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.9.0</version>
   </parent>
   <modelVersion>4.0.0</modelVersion>
   <artifactId>kafka4</artifactId>

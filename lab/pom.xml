@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.regent</groupId>
     <artifactId>regent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.9.0</version>
   </parent>
   <artifactId>lab</artifactId>
   <name>Regent :: lab</name>

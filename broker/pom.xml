@@ -145,6 +145,12 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
+      <artifactId>zk-client</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
       <artifactId>local-setup</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,7 +1,7 @@
 package io.regent.broker;
 
 import com.google.common.collect.Maps;
-import io.regent.broker.config.JaasEntries;
+import io.regent.broker.config.JaasSyntax;
 import io.regent.broker.config.ListenerKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -64,7 +64,7 @@ final class SecurityChecks {
         for (Object mechanism : mechanisms) {
             String key = mechanism.toString().toLowerCase(Locale.ROOT) + "." + SaslConfigs.SASL_JAAS_CONFIG;
             if (values.get(key) instanceof Password entry) {
-                JaasEntries.problem(name.configPrefix() + key, entry).ifPresent(problems::add);
+                JaasSyntax.problem(name.configPrefix() + key, entry).ifPresent(problems::add);
             }
         }
     }

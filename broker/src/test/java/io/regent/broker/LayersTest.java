@@ -30,7 +30,6 @@ class LayersTest {
                         "io.regent.broker.plugin",
                         "io.regent.broker.security.sasl",
                         "io.regent.broker.security.tls",
-                        "io.regent.broker.security.store",
                         "io.regent.broker.security.acl",
                         "io.regent.broker.security.token",
                         "io.regent.broker.client",
@@ -78,7 +77,7 @@ class LayersTest {
             .resideInAnyPackage(
                     "org.apache.zookeeper..",
                     "org.apache.curator..",
-                    "io.regent.zk..",
+                    "io.regent.zk.client",
                     "io.regent.controller.zk..",
                     "io.regent.controller.link",
                     "io.regent.controller.detect");

@@ -10,19 +10,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.security.TestCertificates;
-import io.regent.zk.client.Curators;
+import io.regent.zk.client.Calls;
 import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZooKeeperSession;
+import io.regent.zk.store.Notifications;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.curator.framework.CuratorFramework;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.Watcher.Event.EventType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,61 +73,54 @@ class MovingSessionTest {
         zooKeeper.close();
     }
 
-    private static CuratorFramework storeClient(ZkSettings settings) throws Exception {
-        return Curators.connectMoving(settings.connect(), SESSION_TIMEOUT_MS, LIMIT_MS, settings.security());
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theSessionsOfANodeAndAStoreLeaveASilentServerAndKeepTheirZnodes(boolean secure) throws Exception {
+    void aSessionLeavesASilentServerAndKeepsItsZnodes(boolean secure) throws Exception {
         ZkSettings settings = start(secure);
-        try (ZooKeeperSession node = new ZooKeeperSession(settings, "moving");
-                CuratorFramework store = storeClient(settings)) {
+        try (ZooKeeperSession node = new ZooKeeperSession(settings, "moving")) {
             node.connect();
             assertThat(RetriedCall.call(node, handle -> handle.create("/node", null, CreateMode.EPHEMERAL)))
                     .succeedsWithin(LIMIT);
-            store.create().withMode(CreateMode.EPHEMERAL).forPath("/store");
-            CompletableFuture<Void> changeSeen = new CompletableFuture<>();
-            Watcher watcher = event -> {
-                if (event.getType() == EventType.NodeDataChanged) {
-                    changeSeen.complete(null);
-                }
-            };
-            store.getData().usingWatcher(watcher).forPath("/node");
+            Set<String> seen = ConcurrentHashMap.newKeySet();
+            Notifications<String> changes = new Notifications<>(node, List.of("/changes"), (path, data) -> path);
+            RetriedCall.call(node, handle -> Calls.createMissing(handle, List.of("/changes/before")))
+                    .get();
+            changes.watch(changes::readNew, news -> seen.addAll(news.keys()));
+            await().atMost(LIMIT).until(() -> seen.contains("/changes/before"));
 
             second.resume();
             first.stallAll();
 
             assertThat(RetriedCall.call(node, handle -> handle.set("/node", new byte[1], -1)))
                     .succeedsWithin(LIMIT);
-            assertThat(changeSeen).succeedsWithin(LIMIT);
             assertThat(RetriedCall.call(
                             node,
                             handle -> handle.read("/node")
                                     .thenApply(read -> read.orElseThrow().owner() == handle.sessionId())))
                     .succeedsWithin(LIMIT)
                     .isEqualTo(true);
-            assertThat(store.setData().forPath("/store").getEphemeralOwner())
-                    .isEqualTo(store.getZookeeperClient().getZooKeeper().getSessionId());
+            RetriedCall.call(node, handle -> Calls.createMissing(handle, List.of("/changes/after")))
+                    .get();
+            await().atMost(LIMIT).until(() -> seen.contains("/changes/after"));
         }
     }
 
     @Test
     void aCallThatASlowServerDelaysDoesNotFail() throws Exception {
-        try (CuratorFramework store = storeClient(start(false))) {
+        try (ZooKeeperSession node = new ZooKeeperSession(start(false), "slow")) {
+            node.connect();
+            ZkHandle handle =
+                    RetriedCall.call(node, CompletableFuture::completedFuture).get();
             second.resume();
             first.stallExisting();
             int before = first.accepted();
-            CompletableFuture<Integer> code = new CompletableFuture<>();
-            store.create()
-                    .inBackground((client, event) -> code.complete(event.getResultCode()))
-                    .forPath("/slow");
+            CompletableFuture<String> created = handle.create("/slow", null, CreateMode.PERSISTENT);
 
             await("three queries of the server's status").atMost(LIMIT).until(() -> first.accepted() >= before + 3);
-            assertThat(code).isNotDone();
+            assertThat(created).isNotDone();
             first.resume();
 
-            assertThat(code).succeedsWithin(LIMIT).isEqualTo(0);
+            assertThat(created).succeedsWithin(LIMIT);
         }
     }
 }

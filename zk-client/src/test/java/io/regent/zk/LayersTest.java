@@ -11,6 +11,6 @@ import io.regent.testing.PackageOrder;
 class LayersTest {
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
-        new PackageOrder("io.regent.zk.client", "io.regent.zk.server").check(classes);
+        new PackageOrder("io.regent.zk.client", "io.regent.zk.server", "io.regent.zk.store").check(classes);
     }
 }

@@ -176,7 +176,7 @@ public final class DynamicKeys {
             throw new ConfigException(key + ": variables of config.providers are allowed only in server.properties");
         }
         if (key.endsWith(SaslConfigs.SASL_JAAS_CONFIG)) {
-            JaasEntries.problem(key, new Password(value)).ifPresent(why -> {
+            JaasSyntax.problem(key, new Password(value)).ifPresent(why -> {
                 throw new ConfigException(why);
             });
         }

@@ -2,7 +2,6 @@ package io.regent.cli.migrate;
 
 import io.regent.broker.StartupException;
 import io.regent.broker.security.acl.AclLayout;
-import io.regent.broker.security.store.ZnodeLayout;
 import io.regent.broker.security.token.TokenLayout;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Reads;
@@ -30,6 +29,7 @@ import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZkUnreachableException;
 import io.regent.zk.client.Znode;
+import io.regent.zk.store.ZnodeLayout;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -4,11 +4,15 @@ import com.google.common.collect.Lists;
 import io.regent.common.EssentialThreads;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +63,37 @@ public final class Calls {
 
     public static <T> List<List<T>> batches(List<T> items) {
         return Lists.partition(items, BATCH);
+    }
+
+    /** Creates those of these znodes and their parents that are missing, without data. Another node may do so at the same time. */
+    public static CompletableFuture<Void> createMissing(ZkHandle handle, List<String> wanted) {
+        Set<String> paths = new LinkedHashSet<>();
+        for (String path : wanted) {
+            for (int end = path.indexOf('/', 1); end >= 0; end = path.indexOf('/', end + 1)) {
+                paths.add(path.substring(0, end));
+            }
+            paths.add(path);
+        }
+        return handle.readAll(List.copyOf(paths))
+                .thenCompose(read -> {
+                    read.forEach(found -> found.ifPresent(znode -> paths.remove(znode.path())));
+                    return pipeline(List.copyOf(paths), 1, path -> createIfAbsent(handle, path, null));
+                })
+                .thenApply(created -> null);
+    }
+
+    /** Returns false if the znode exists. */
+    public static CompletableFuture<Boolean> createIfAbsent(ZkHandle handle, String path, byte[] data) {
+        return handle.create(path, data, CreateMode.PERSISTENT).handle((created, thrown) -> {
+            if (thrown == null) {
+                return true;
+            }
+            ZkFailure failure = ZkFailure.of(thrown);
+            if (failure.is(Code.NODEEXISTS)) {
+                return false;
+            }
+            throw failure;
+        });
     }
 
     private static final class Pipeline<A, B> {

@@ -11,7 +11,7 @@ import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 
-/** Opens Apache Curator clients, which serve all ZooKeeper access outside a node's own session. Any thread. */
+/** Opens Apache Curator clients, for ZooKeeper access that needs no {@link ZkSession}. Any thread. */
 public final class Curators {
 
     private Curators() {}
@@ -27,12 +27,6 @@ public final class Curators {
      */
     public static CuratorFramework connect(
             String connectString, int sessionTimeoutMs, int timeoutMs, ZkSecurity security)
-            throws IOException, TimeoutException, InterruptedException {
-        return connect(connectString, sessionTimeoutMs, timeoutMs, security, false);
-    }
-
-    private static CuratorFramework connect(
-            String connectString, int sessionTimeoutMs, int timeoutMs, ZkSecurity security, boolean moves)
             throws IOException, TimeoutException, InterruptedException {
         ClientConfig config = new ClientConfig(security);
         // Without this timeout a read waits forever if ZooKeeper disappears after the connection was made.
@@ -51,7 +45,7 @@ public final class Curators {
                             MovingClient.NO_PASSWORD,
                             servers,
                             config);
-                    zooKeeper.monitorServers(security, moves);
+                    zooKeeper.monitorServers(security, false);
                     return zooKeeper;
                 })
                 .aclProvider(new PathAcls(security))
@@ -83,16 +77,6 @@ public final class Curators {
             client.close();
             throw new IOException(e.getMessage(), e);
         }
-    }
-
-    /**
-     * As {@link #connect}, but the session leaves a silent server within a second. Calls in flight fail then, so this is for callers
-     * that repeat them.
-     */
-    public static CuratorFramework connectMoving(
-            String connectString, int sessionTimeoutMs, int timeoutMs, ZkSecurity security)
-            throws IOException, TimeoutException, InterruptedException {
-        return connect(connectString, sessionTimeoutMs, timeoutMs, security, true);
     }
 
     private record PathAcls(ZkSecurity security) implements ACLProvider {

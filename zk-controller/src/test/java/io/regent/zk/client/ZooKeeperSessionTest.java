@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.zk.registry.ClusterZnodes;
-import io.regent.controller.zk.registry.ConfigChangeWatcher;
+import io.regent.controller.zk.registry.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -149,7 +149,7 @@ class ZooKeeperSessionTest {
         assertThat(get(znodes.topicConfigs(List.of("s", "t")))).isEqualTo(Map.of("t", Map.of("retention.ms", "5")));
 
         List<String> reported = new CopyOnWriteArrayList<>();
-        new ConfigChangeWatcher(session, reported::add).start();
+        new EntityConfigs(session).watch(reported::add);
         await().until(() -> reported.equals(List.of("topics/t")));
         zk.create("/config/changes/config_change_0000000004", "garbage");
         zk.create("/config/changes/config_change_0000000005", "{\"version\":2,\"entity_path\":\"brokers/<default>\"}");

@@ -11,7 +11,7 @@ import io.regent.broker.group.GroupSettings;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.quota.ClientQuotas;
-import io.regent.controller.zk.registry.ConfigChangeWatcher;
+import io.regent.controller.zk.registry.EntityConfigs;
 import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.controller.zk.registry.VersionedConfigReader;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -136,7 +136,7 @@ public final class ConfigFeeds {
     /** Starts to watch for changes. Those since {@link InitialState#read} are still reported. */
     public void start(Scheduler scheduler) {
         feeds.forEach(EntityConfigCache::retry);
-        new ConfigChangeWatcher(cluster.session(), entity -> feeds.forEach(feed -> feed.changed(entity))).start();
+        new EntityConfigs(cluster.session()).watch(entity -> feeds.forEach(feed -> feed.changed(entity)));
         // Notifications that were deleted while there was no session are never reported.
         cluster.session().addListener(handle -> feeds.forEach(EntityConfigCache::readAllLater));
         var unused = scheduler.schedule(

@@ -5,20 +5,19 @@ import io.regent.broker.StartupException;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.config.AuthorizerKeys;
 import io.regent.broker.security.acl.AclLayout;
-import io.regent.broker.security.store.SharedStore;
-import io.regent.broker.security.store.ZnodeLayout;
 import io.regent.broker.security.token.Token;
 import io.regent.broker.security.token.TokenLayout;
-import io.regent.zk.client.Curators;
 import io.regent.zk.client.ZkSettings;
-import java.io.IOException;
+import io.regent.zk.client.ZkUnreachableException;
+import io.regent.zk.client.ZooKeeperSession;
+import io.regent.zk.store.SharedStore;
+import io.regent.zk.store.ZnodeLayout;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.apache.curator.framework.CuratorFramework;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.utils.Time;
 
 /** Opens the stores of ACLs and delegation tokens. Stateless; the calls block. */
 public final class SharedStores {
@@ -45,18 +44,12 @@ public final class SharedStores {
 
     private static <K, V> SharedStore<K, V> open(String contents, ZnodeLayout<K, V> layout, BrokerConfig config) {
         ZkSettings settings = ClusterConnection.withClusterAcls(config, ClusterConnection.settings(config));
+        ZooKeeperSession session = new ZooKeeperSession(settings, "of-" + contents.toLowerCase(Locale.ROOT));
         try {
-            CuratorFramework curator = Curators.connectMoving(
-                    settings.connect(),
-                    settings.sessionTimeoutMs(),
-                    settings.connectionTimeoutMs(),
-                    settings.security());
-            return new ZkSharedStore<>(contents, layout, new CuratorBatches(curator, settings), Time.SYSTEM);
-        } catch (IOException | java.util.concurrent.TimeoutException e) {
+            session.connect();
+        } catch (ZkUnreachableException e) {
             throw new StartupException("cannot load the " + contents + " from ZooKeeper: " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StartupException("the start was interrupted");
         }
+        return new SharedStore<>(contents, layout, session, session::close);
     }
 }

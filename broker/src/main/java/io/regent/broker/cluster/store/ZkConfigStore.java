@@ -52,7 +52,6 @@ public record ZkConfigStore(EntityConfigs configs, Executor executor) implements
         Throwable cause = Errors.maybeUnwrapException(failure);
         return switch (cause) {
             case ZkUnreachableException unreachable -> new TimeoutException(unreachable.getMessage());
-            case EntityConfigs.ContendedException contended -> new TimeoutException(contended.getMessage());
             case EntityConfigs.NoSuchTopicException gone -> new UnknownTopicOrPartitionException(gone.getMessage());
             case RuntimeException other -> other;
             default -> new CompletionException(cause);

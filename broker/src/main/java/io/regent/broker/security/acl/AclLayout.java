@@ -1,9 +1,9 @@
 package io.regent.broker.security.acl;
 
-import io.regent.broker.security.store.ZnodeLayout;
 import io.regent.metadata.znode.AclChangeZnode;
 import io.regent.metadata.znode.AclZnode;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.zk.store.ZnodeLayout;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.regent.broker.security.acl;
 
 import com.google.common.collect.Maps;
 import io.regent.broker.StartupException;
-import io.regent.broker.security.store.SharedStore;
+import io.regent.zk.store.SharedStore;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.regent.broker.security.token;
 
 import com.google.common.collect.Iterables;
 import com.google.common.math.LongMath;
-import io.regent.broker.security.store.SharedStore;
 import io.regent.common.LogText;
+import io.regent.zk.store.SharedStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

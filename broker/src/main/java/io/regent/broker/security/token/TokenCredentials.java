@@ -1,6 +1,6 @@
 package io.regent.broker.security.token;
 
-import io.regent.broker.security.store.SharedStore;
+import io.regent.zk.store.SharedStore;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.HashMap;

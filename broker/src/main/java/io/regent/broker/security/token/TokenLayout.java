@@ -1,8 +1,8 @@
 package io.regent.broker.security.token;
 
-import io.regent.broker.security.store.ZnodeLayout;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.DelegationTokenZnode;
+import io.regent.zk.store.ZnodeLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

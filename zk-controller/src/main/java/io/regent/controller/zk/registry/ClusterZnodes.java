@@ -15,22 +15,16 @@ import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.RetriedCall;
-import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.Znode;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException.Code;
 
 /**
  * Reads and writes the znodes that a broker uses besides its registration, over the node's session.
@@ -104,41 +98,7 @@ public final class ClusterZnodes {
 
     /** Creates those of these persistent znodes, and of their ancestors, that are missing. */
     public CompletableFuture<Void> create(List<String> wanted) {
-        Set<String> paths = new LinkedHashSet<>();
-        for (String path : wanted) {
-            addAncestors(path, paths);
-            paths.add(path);
-        }
-        List<String> all = new ArrayList<>(paths);
-        // Another broker may create the same znodes at the same time.
-        return RetriedCall.call(
-                session,
-                handle -> handle.readAll(all)
-                        .thenCompose(read -> {
-                            List<String> missing = new ArrayList<>(all);
-                            read.forEach(found -> found.ifPresent(znode -> missing.remove(znode.path())));
-                            return Calls.pipeline(missing, 1, path -> createIfAbsent(handle, path, null));
-                        })
-                        .thenApply(created -> null));
-    }
-
-    private static void addAncestors(String path, Set<String> paths) {
-        for (int end = path.indexOf('/', 1); end >= 0; end = path.indexOf('/', end + 1)) {
-            paths.add(path.substring(0, end));
-        }
-    }
-
-    private static CompletableFuture<Boolean> createIfAbsent(ZkHandle handle, String path, byte[] data) {
-        return handle.create(path, data, CreateMode.PERSISTENT).handle((created, thrown) -> {
-            if (thrown == null) {
-                return true;
-            }
-            ZkFailure failure = ZkFailure.of(thrown);
-            if (failure.is(Code.NODEEXISTS)) {
-                return false;
-            }
-            throw failure;
-        });
+        return RetriedCall.call(session, handle -> Calls.createMissing(handle, wanted));
     }
 
     /**
@@ -149,17 +109,15 @@ public final class ClusterZnodes {
         return RetriedCall.call(
                 session,
                 handle -> createParents(handle, ClusterIdZnode.PATH)
-                        .thenCompose(
-                                parents -> createIfAbsent(handle, ClusterIdZnode.PATH, ClusterIdZnode.encode(proposed)))
+                        .thenCompose(parents ->
+                                Calls.createIfAbsent(handle, ClusterIdZnode.PATH, ClusterIdZnode.encode(proposed)))
                         .thenCompose(created -> handle.read(ClusterIdZnode.PATH))
                         .thenApply(znode -> decoded(() ->
                                 ClusterIdZnode.decode(znode.map(Znode::data).orElse(null)))));
     }
 
-    private static CompletableFuture<List<Boolean>> createParents(ZkHandle handle, String path) {
-        Set<String> ancestors = new LinkedHashSet<>();
-        addAncestors(path, ancestors);
-        return Calls.pipeline(List.copyOf(ancestors), 1, ancestor -> createIfAbsent(handle, ancestor, null));
+    private static CompletableFuture<Void> createParents(ZkHandle handle, String path) {
+        return Calls.createMissing(handle, List.of(path.substring(0, path.lastIndexOf('/'))));
     }
 
     /**

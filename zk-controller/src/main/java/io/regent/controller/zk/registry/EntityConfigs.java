@@ -7,11 +7,13 @@ import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.RetriedCall;
-import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.Znode;
 import io.regent.zk.client.ZnodeAcls;
+import io.regent.zk.store.Notifications;
+import io.regent.zk.store.NotifiedWrite;
+import io.regent.zk.store.ZnodeLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,36 +21,25 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.common.PathUtils;
 
 /**
- * Reads and changes configuration overrides in ZooKeeper, over the node's session.
+ * Reads, changes and watches configuration overrides in ZooKeeper, over the node's session.
  *
- * <p>A change and its notification to all brokers are one multi that checks the version that was read. So it never overwrites
- * another change, and is never without a notification (Kafka makes two writes). Thread-safe. Futures complete
+ * <p>Each change is a {@link NotifiedWrite}. The class is thread-safe. Its futures complete
  * on the session's thread, and fail as those of {@link ClusterZnodes}.
  */
 public final class EntityConfigs {
-
-    /** How often a change is tried again after a conflict. More conflicts mean that something writes the entity in a loop. */
-    static final int MAX_CONFLICTS = 20;
 
     private final ZkSession session;
 
     public EntityConfigs(ZkSession session) {
         this.session = session;
-    }
-
-    /** The change was not made, since others kept changing the same entity. */
-    public static final class ContendedException extends RuntimeException {
-        ContendedException(String path) {
-            super(path + " keeps being changed by other clients; try again", null, false, false);
-        }
     }
 
     /** The topic does not exist. */
@@ -90,12 +81,31 @@ public final class EntityConfigs {
      * already have taken effect. An exception that it throws cancels the change and fails the future.
      *
      * @param name as in {@link ConfigZnode}; a topic must exist
-     * @return the new overrides; also fails with {@link ContendedException} or {@link NoSuchTopicException}
+     * @return the new overrides; fails as a {@link NotifiedWrite} does, or with {@link NoSuchTopicException}
      */
     public CompletableFuture<Map<String, String>> change(
             EntityType type, String name, UnaryOperator<Map<String, String>> change) {
         Change wanted = new Change(type, name, change);
-        return call(wanted.path(), handle -> attempt(handle, wanted, 0));
+        String entity = wanted.path().substring(ConfigZnode.ROOT.length() + 1);
+        var notification =
+                new ZnodeLayout.Notification(ConfigChangeZnode.SEQUENCE_PATH, ConfigChangeZnode.encode(entity));
+        return call(
+                wanted.path(),
+                handle -> new NotifiedWrite(session, handle, wanted.path(), notification)
+                        .run(() -> attempt(handle, wanted)));
+    }
+
+    /**
+     * Reports each changed entity, such as {@code topics/orders}, in the order of the changes and on the session's thread. The existing
+     * notifications are reported too, now and in each new session.
+     */
+    public void watch(Consumer<String> onChange) {
+        Notifications<String> changes =
+                new Notifications<>(session, List.of(ConfigChangeZnode.PARENT), ConfigChangeZnode::decode);
+        changes.watch(changes::readNew, news -> {
+            news.keys().forEach(onChange);
+            session.handle().ifPresent(changes::removeOld);
+        });
     }
 
     private record Change(EntityType type, String name, UnaryOperator<Map<String, String>> change) {
@@ -104,54 +114,26 @@ public final class EntityConfigs {
         }
     }
 
-    private static CompletableFuture<Map<String, String>> attempt(ZkHandle handle, Change wanted, int conflicts) {
+    private static CompletableFuture<NotifiedWrite.Attempt<Map<String, String>>> attempt(
+            ZkHandle handle, Change wanted) {
         List<String> paths = new ArrayList<>(List.of(wanted.path()));
         paths.addAll(optionalParents(wanted.type(), wanted.name()));
-        return handle.readAll(paths).thenCompose(read -> {
+        // The topic's znode has a call of its own, since it may fill a response.
+        CompletableFuture<Boolean> topicIsMissing = wanted.type() == EntityType.TOPICS
+                ? handle.read(TopicZnode.path(wanted.name())).thenApply(Optional::isEmpty)
+                : CompletableFuture.completedFuture(false);
+        return handle.readAll(paths).thenCombine(topicIsMissing, (read, isMissing) -> {
             Map<String, String> next = new TreeMap<>(wanted.change().apply(ClusterZnodes.config(read.get(0))));
+            if (isMissing) {
+                throw new NoSuchTopicException(wanted.name());
+            }
             byte[] data = ConfigZnode.encode(next);
             if (data.length > WriteLimits.MAX_ZNODE_BYTES) {
-                throw new IllegalArgumentException(
-                        "The configuration of " + wanted.type().parent() + "/"
-                                + wanted.name() + " would be " + data.length + " bytes; ZooKeeper accepts at most "
-                                + WriteLimits.MAX_ZNODE_BYTES);
+                throw new IllegalArgumentException("The configuration of " + wanted.path() + " would be " + data.length
+                        + " bytes; ZooKeeper accepts at most " + WriteLimits.MAX_ZNODE_BYTES);
             }
-            List<List<Op>> alternatives = alternatives(wanted, read, next.isEmpty(), data);
-            return commit(handle, wanted, alternatives, 0).thenCompose(done -> {
-                if (done) {
-                    return CompletableFuture.completedFuture(next);
-                }
-                if (conflicts >= MAX_CONFLICTS) {
-                    return CompletableFuture.failedFuture(new ContendedException(wanted.path()));
-                }
-                return attempt(handle, wanted, conflicts + 1);
-            });
+            return new NotifiedWrite.Attempt<>(next, alternatives(wanted, read, next.isEmpty(), data));
         });
-    }
-
-    /** Tries the alternatives in turn; false after a conflict, when everything must be read again. */
-    private static CompletableFuture<Boolean> commit(
-            ZkHandle handle, Change wanted, List<List<Op>> alternatives, int index) {
-        return handle.multi(alternatives.get(index))
-                .handle((results, thrown) -> thrown)
-                .thenCompose(thrown -> {
-                    if (thrown == null) {
-                        return CompletableFuture.completedFuture(true);
-                    }
-                    ZkFailure failure = ZkFailure.of(thrown);
-                    if (failure.is(Code.NOTEMPTY) && index + 1 < alternatives.size()) {
-                        return commit(handle, wanted, alternatives, index + 1);
-                    }
-                    if (failure.is(Code.NONODE)
-                            && wanted.type() == EntityType.TOPICS
-                            && failure.path().equals(TopicZnode.path(wanted.name()))) {
-                        return CompletableFuture.failedFuture(new NoSuchTopicException(wanted.name()));
-                    }
-                    return switch (failure.code()) {
-                        case BADVERSION, NODEEXISTS, NONODE, NOTEMPTY -> CompletableFuture.completedFuture(false);
-                        default -> CompletableFuture.failedFuture(failure);
-                    };
-                });
     }
 
     /** Alternative multis for the change. Each removes fewer znodes than the one before, which fails if one of them has children. */
@@ -160,7 +142,7 @@ public final class EntityConfigs {
         Optional<Znode> found = read.get(0);
         boolean removable = empty && wanted.type() != EntityType.TOPICS && wanted.type() != EntityType.BROKERS;
         if (removable && found.isPresent()) {
-            removals(wanted.type(), found.get(), read).forEach(removal -> alternatives.add(announced(wanted, removal)));
+            alternatives.addAll(removals(wanted.type(), found.get(), read));
         }
         List<Op> write = new ArrayList<>();
         if (wanted.type() == EntityType.TOPICS) {
@@ -178,7 +160,7 @@ public final class EntityConfigs {
             }
             write.add(create(wanted.path(), data, CreateMode.PERSISTENT));
         }
-        alternatives.add(announced(wanted, write));
+        alternatives.add(write);
         return alternatives;
     }
 
@@ -202,14 +184,6 @@ public final class EntityConfigs {
         clients.ifPresent(parent -> removals.add(List.of(self, Op.delete(parent.path(), -1))));
         removals.add(List.of(self));
         return removals;
-    }
-
-    private static List<Op> announced(Change wanted, List<Op> write) {
-        List<Op> ops = new ArrayList<>(write);
-        String entity = wanted.path().substring(ConfigZnode.ROOT.length() + 1);
-        ops.add(create(
-                ConfigChangeZnode.SEQUENCE_PATH, ConfigChangeZnode.encode(entity), CreateMode.PERSISTENT_SEQUENTIAL));
-        return ops;
     }
 
     private static Op create(String path, byte[] data, CreateMode mode) {

@@ -1,7 +1,6 @@
 package io.regent.controller.zk.registry;
 
 import io.regent.metadata.znode.BadZnodeException;
-import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.TopicZnode;
@@ -10,6 +9,7 @@ import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.Znode;
+import io.regent.zk.store.ClusterIdCheck;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -43,23 +43,11 @@ public final class VersionedConfigReader {
         this.clusterId = clusterId;
     }
 
-    /** ZooKeeper holds another cluster, or none: it has lost its data, or it is another ensemble. */
-    public static final class OtherClusterException extends RuntimeException {
-        OtherClusterException(String expected, String found) {
-            super(
-                    "ZooKeeper does not hold this cluster: " + ClusterIdZnode.PATH + " should be " + expected
-                            + " but is " + found,
-                    null,
-                    false,
-                    false);
-        }
-    }
-
     /** The names of all entities of a type. For users this includes their clients, as {@code USER/clients/CLIENT}. */
     public CompletableFuture<List<String>> names(EntityType type) {
         return RetriedCall.call(
                 session,
-                handle -> checkCluster(handle)
+                handle -> ClusterIdCheck.require(handle, clusterId)
                         .thenCompose(ours -> EntityNames.read(
                                 handle, type, session.settings().maxInFlight())));
     }
@@ -72,7 +60,7 @@ public final class VersionedConfigReader {
                 .toList();
         return RetriedCall.call(
                 session,
-                handle -> checkCluster(handle)
+                handle -> ClusterIdCheck.require(handle, clusterId)
                         .thenCompose(ours -> readAll(handle, paths(type, wanted)))
                         .thenCompose(read -> withAbsent(handle, type, wanted, read)));
     }
@@ -89,24 +77,6 @@ public final class VersionedConfigReader {
 
     private static List<String> paths(EntityType type, List<String> names) {
         return names.stream().map(name -> ConfigZnode.path(type, name)).toList();
-    }
-
-    /** Fails if ZooKeeper holds another cluster. */
-    private CompletableFuture<Void> checkCluster(ZkHandle handle) {
-        return handle.read(ClusterIdZnode.PATH).thenAccept(found -> {
-            String id = found.map(VersionedConfigReader::clusterId).orElse("missing");
-            if (!id.equals(clusterId)) {
-                throw new OtherClusterException(clusterId, id);
-            }
-        });
-    }
-
-    private static String clusterId(Znode znode) {
-        try {
-            return ClusterIdZnode.decode(znode.data());
-        } catch (BadZnodeException e) {
-            return "unreadable (" + e.getMessage() + ")";
-        }
     }
 
     private CompletableFuture<List<Optional<Znode>>> readAll(ZkHandle handle, List<String> paths) {

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
@@ -86,7 +87,7 @@ class EntityConfigsTest {
                     overwrite();
                     return Map.of("retention.ms", "1");
                 })))
-                .hasCauseInstanceOf(EntityConfigs.ContendedException.class)
+                .hasCauseInstanceOf(TimeoutException.class)
                 .hasMessageContaining(ORDERS);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.zk.client.ZkFixture;
+import io.regent.zk.store.ClusterIdCheck;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -101,12 +102,12 @@ class VersionedConfigReaderTest {
     void readsFailIfZooKeeperHoldsAnotherCluster() throws Exception {
         zookeeper.delete(ClusterIdZnode.PATH);
         assertThatThrownBy(() -> get(reads.read(EntityType.TOPICS, List.of("keep"))))
-                .hasCauseInstanceOf(VersionedConfigReader.OtherClusterException.class)
+                .hasCauseInstanceOf(ClusterIdCheck.OtherClusterException.class)
                 .hasMessageContaining("/cluster/id should be ours but is missing");
 
         zookeeper.create(ClusterIdZnode.PATH, new String(ClusterIdZnode.encode("other"), StandardCharsets.UTF_8));
         assertThatThrownBy(() -> get(reads.names(EntityType.IPS)))
-                .hasCauseInstanceOf(VersionedConfigReader.OtherClusterException.class)
+                .hasCauseInstanceOf(ClusterIdCheck.OtherClusterException.class)
                 .hasMessageContaining("is other");
     }
 }

@@ -8,8 +8,8 @@ import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.JaasUtils;
 
 /** Checks the values of {@code sasl.jaas.config}. Stateless. */
-public final class JaasEntries {
-    private JaasEntries() {}
+public final class JaasSyntax {
+    private JaasSyntax() {}
 
     /** Why Kafka's parser refuses a JAAS entry. Its own message may quote a part of a password. */
     public static Optional<String> problem(String key, Password entry) {

@@ -10,13 +10,15 @@ import ch.qos.logback.classic.Level;
 import com.google.common.collect.Sets;
 import io.regent.broker.CapturedLog;
 import io.regent.broker.security.acl.AclLayout;
-import io.regent.broker.security.store.SharedStore;
 import io.regent.metadata.znode.ClusterIdZnode;
-import io.regent.testing.TestPorts;
 import io.regent.zk.client.Curators;
+import io.regent.zk.client.LossyProxy;
+import io.regent.zk.client.ShiftedSession;
+import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZkSecurity;
-import io.regent.zk.client.ZkSettings;
-import java.io.IOException;
+import io.regent.zk.client.ZooKeeperSession;
+import io.regent.zk.store.Notifications;
+import io.regent.zk.store.SharedStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,103 +29,52 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.retry.RetryNTimes;
-import org.apache.curator.test.InstanceSpec;
-import org.apache.curator.test.TestingServer;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.Op;
-import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With the layout of ACLs, over a real ZooKeeper. */
 @Tag("thorough")
-class ZkSharedStoreTest {
+class SharedStoreTest {
     private static final AclLayout LAYOUT = new AclLayout();
     private static final ResourcePattern ORDERS = topic("orders");
     private static final int SESSION_MS = 30_000;
-    private static final AtomicInteger CHROOTS = new AtomicInteger();
     private static final ConditionFactory SOON =
             await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(90));
 
-    private static TestingServer zooKeeper;
-
-    private final String connect = zooKeeper.getConnectString() + "/store" + CHROOTS.incrementAndGet();
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private ZkFixture zk;
 
     /** One broker's store, with the faults that a test can inject. */
     private final class Node implements SharedStore.Listener<ResourcePattern, Set<AccessControlEntry>> {
         final Map<ResourcePattern, Set<AccessControlEntry>> copy = new ConcurrentHashMap<>();
         final Set<ResourcePattern> unreadable = ConcurrentHashMap.newKeySet();
         final AtomicInteger valuesPassed = new AtomicInteger();
-        final AtomicInteger repliesToLose = new AtomicInteger();
-        final AtomicLong clockNs = new AtomicLong();
-        final CuratorFramework curator;
-        final ZkSharedStore<ResourcePattern, Set<AccessControlEntry>> store;
+        final AtomicLong passedMs = new AtomicLong();
+        final LossyProxy proxy = zk.proxy();
+        final ZooKeeperSession session;
+        final SharedStore<ResourcePattern, Set<AccessControlEntry>> store;
 
         Node() throws Exception {
-            this(SESSION_MS);
-        }
-
-        Node(int connectionTimeoutMs) throws Exception {
-            curator = CuratorFrameworkFactory.builder()
-                    .connectString(connect)
-                    .sessionTimeoutMs(SESSION_MS)
-                    .connectionTimeoutMs(0)
-                    .retryPolicy(new RetryNTimes(0, 0))
-                    .ensembleTracker(false)
-                    .dontUseContainerParents()
-                    .zookeeperFactory((address, timeoutMs, watcher, readOnly) -> losingReplies(address, watcher))
-                    .build();
-            curator.start();
-            curator.blockUntilConnected();
-            Time time = new ManualTime(clockNs);
-            store = new ZkSharedStore<>(
-                    "ACLs",
-                    LAYOUT,
-                    new CuratorBatches(curator, new ZkSettings(connect, SESSION_MS, connectionTimeoutMs, 10)),
-                    time);
-            opened.push(store);
+            session = zk.session("acls", proxy);
+            store = new SharedStore<>("ACLs", LAYOUT, new ShiftedSession(session, passedMs), session::close);
             store.start(this);
-        }
-
-        private ZooKeeper losingReplies(String address, Watcher watcher) throws IOException {
-            return new ZooKeeper(address, SESSION_MS, watcher) {
-                @Override
-                public void multi(Iterable<Op> ops, AsyncCallback.MultiCallback callback, Object context) {
-                    boolean lost = repliesToLose.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
-                    super.multi(
-                            ops,
-                            (code, path, same, results) -> callback.processResult(
-                                    lost ? Code.CONNECTIONLOSS.intValue() : code, path, same, lost ? null : results),
-                            context);
-                }
-            };
         }
 
         @Override
@@ -142,51 +93,22 @@ class ZkSharedStoreTest {
         }
 
         void expireSession() throws Exception {
-            curator.getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
+            zk.expire(session);
         }
     }
 
-    private record ManualTime(AtomicLong clockNs) implements Time {
-        @Override
-        public long milliseconds() {
-            return hiResClockMs();
-        }
-
-        @Override
-        public long nanoseconds() {
-            return clockNs.get();
-        }
-
-        @Override
-        public void sleep(long ms) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void waitObject(Object monitor, Supplier<Boolean> condition, long deadlineMs) {
-            throw new UnsupportedOperationException();
-        }
-    }
-
-    @BeforeAll
-    static void startZooKeeper() throws Exception {
-        zooKeeper = new TestingServer(new InstanceSpec(null, TestPorts.next(), -1, -1, true, -1), true);
-    }
-
-    @AfterAll
-    static void stopZooKeeper() throws Exception {
-        zooKeeper.close();
+    @BeforeEach
+    void start() throws Exception {
+        zk = new ZkFixture();
     }
 
     @AfterEach
-    void close() {
-        opened.forEach(each -> Utils.closeQuietly(each, "client"));
+    void close() throws Exception {
+        zk.close();
     }
 
     private CuratorFramework tool() throws Exception {
-        CuratorFramework tool = Curators.connect(connect, SESSION_MS, SESSION_MS, ZkSecurity.NONE);
-        opened.push(tool);
-        return tool;
+        return zk.own(Curators.connect(zk.connectString(), SESSION_MS, SESSION_MS, ZkSecurity.NONE));
     }
 
     private static Set<AccessControlEntry> entries(String... users) {
@@ -267,11 +189,11 @@ class ZkSharedStoreTest {
     @Test
     void aLostReplyLeavesOneChangeAndOneNotification() throws Exception {
         Node node = new Node();
-        node.repliesToLose.set(1);
+        node.proxy.loseNextMulti();
 
         assertThat(node.add(ORDERS, "alice").get()).isEmpty();
 
-        assertThat(node.repliesToLose).hasValue(0);
+        assertThat(node.proxy.losses()).isEqualTo(1);
         assertThat(node.copy).containsEntry(ORDERS, entries("alice"));
         assertThat(tool().getChildren().forPath("/kafka-acl-changes")).hasSize(1);
     }
@@ -294,19 +216,21 @@ class ZkSharedStoreTest {
 
     @Test
     void anOutageKeepsTheValuesAndFailsChangesInTime() throws Exception {
-        Node node = new Node(200);
+        Node node = new Node();
         node.add(ORDERS, "alice").get();
 
-        zooKeeper.stop();
-        try {
-            assertThatThrownBy(() -> node.add(ORDERS, "bob").get(60, TimeUnit.SECONDS))
-                    .hasCauseInstanceOf(TimeoutException.class);
-            assertThat(node.copy).containsEntry(ORDERS, entries("alice"));
-        } finally {
-            zooKeeper.restart();
-        }
+        node.proxy.partition();
 
+        var waiting = List.of(node.add(ORDERS, "bob"), node.add(ORDERS, "dave"));
+        SOON.until(() -> {
+            node.passedMs.addAndGet(1_000);
+            return waiting.stream().allMatch(CompletableFuture::isDone);
+        });
+
+        waiting.forEach(change -> assertThatThrownBy(change::get).hasCauseInstanceOf(TimeoutException.class));
+        assertThat(node.copy).containsEntry(ORDERS, entries("alice"));
         new Node().add(ORDERS, "carol").get();
+        node.proxy.restore();
         SOON.until(() -> node.copy.get(ORDERS).equals(entries("alice", "carol")));
     }
 
@@ -319,12 +243,24 @@ class ZkSharedStoreTest {
         tool.setData().forPath(ClusterIdZnode.PATH, ClusterIdZnode.encode("second"));
         tool.delete().forPath(LAYOUT.path(ORDERS));
 
-        try (CapturedLog log = new CapturedLog(ZkSharedStore.class.getName(), Level.WARN)) {
+        try (CapturedLog log = new CapturedLog(SharedStore.class.getName(), Level.WARN)) {
             node.expireSession();
             SOON.until(() -> !log.lines().isEmpty());
         }
 
-        assertThatThrownBy(() -> node.add(ORDERS, "bob").get()).hasMessageContaining("does not hold the cluster first");
+        assertThatThrownBy(() -> node.add(ORDERS, "bob").get()).hasMessageContaining("should be first but is second");
+        assertThat(node.copy).containsEntry(ORDERS, entries("alice"));
+    }
+
+    @Test
+    void keepsItsValuesWhenAnEnsembleThatHoldsOnlyAclsLosesThem() throws Exception {
+        new Node().add(ORDERS, "alice").get();
+        Node node = new Node();
+        tool().delete().deletingChildrenIfNeeded().forPath("/kafka-acl");
+
+        node.expireSession();
+
+        assertThatThrownBy(() -> node.add(ORDERS, "bob").get()).hasMessageContaining("NONODE at /kafka-acl/");
         assertThat(node.copy).containsEntry(ORDERS, entries("alice"));
     }
 
@@ -372,11 +308,11 @@ class ZkSharedStoreTest {
         node.add(ORDERS, "alice").get();
         // An update first lists the notifications before it.
         node.store.update(Map::of).get();
-        node.clockNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(ChangeNotifications.KEEP_MS - 1));
+        node.passedMs.addAndGet(Notifications.KEEP_MS / 2);
         node.add(ORDERS, "bob").get();
         node.store.update(Map::of).get();
 
-        node.clockNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(1));
+        node.passedMs.addAndGet(Notifications.KEEP_MS / 2);
 
         SOON.until(() -> tool.getChildren().forPath("/kafka-acl-changes").equals(List.of("acl_changes_0000000001")));
     }

@@ -1,4 +1,4 @@
-package io.regent.broker.security.store;
+package io.regent.zk.store;
 
 import io.regent.metadata.znode.BadZnodeException;
 import java.util.List;

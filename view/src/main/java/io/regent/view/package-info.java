@@ -1,2 +1,7 @@
-/** What people and their tools look at: a broker's HTTP endpoint and its pages. Nothing here decides anything. */
+/**
+ * This package serves a broker's read-only HTTP endpoint: metrics, health checks, the cluster as JSON and the live
+ * page.
+ *
+ * <p>Begin with {@code HttpAdminEndpoint} and {@code Pages}.
+ */
 package io.regent.view;

@@ -1,2 +1,7 @@
-/** Makes the request handlers of a broker and registers them; each subpackage serves requests of one kind. */
+/**
+ * This package creates a broker's request handlers and registers them with the router. The handlers are in the
+ * subpackages, grouped by subject.
+ *
+ * <p>Begin with {@code BrokerApis}.
+ */
 package io.regent.broker.api;

@@ -1,2 +1,7 @@
-/** Every connection that a broker opens to another broker, including the active controller. */
+/**
+ * This package opens a broker's connections to other brokers, including the active controller, and sends requests over
+ * them.
+ *
+ * <p>Begin with {@code BlockingSender}, {@code AsyncSender} and {@code ControllerChannel}.
+ */
 package io.regent.broker.client;

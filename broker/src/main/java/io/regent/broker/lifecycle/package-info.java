@@ -1,2 +1,6 @@
-/** How the parts of a broker stop: in a shutdown, after a failure, or by a fault that a test injects. */
+/**
+ * This package stops the parts of a broker in order, and defines the hang and the crash that tests can inject.
+ *
+ * <p>Begin with {@code ShutdownStack} and {@code Faults}.
+ */
 package io.regent.broker.lifecycle;

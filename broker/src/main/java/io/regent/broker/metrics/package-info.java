@@ -1,2 +1,7 @@
-/** Meters and histograms that are cheap enough for every request, and look like Yammer's own to their readers. */
+/**
+ * This package provides meters and histograms that are cheap enough to update on every request. Reporters see them as
+ * Yammer metrics.
+ *
+ * <p>Begin with {@code CheapMetrics}.
+ */
 package io.regent.broker.metrics;

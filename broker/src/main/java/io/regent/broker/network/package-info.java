@@ -1,8 +1,8 @@
 /**
- * Network server of the broker: reads Kafka requests and writes responses, over Netty.
+ * This package accepts connections, reads Kafka requests and writes responses, using Netty. The bytes of a connection
+ * are split into frames, {@code RequestDecoder} parses the frames, {@code RequestDispatcher} runs the handler, and
+ * {@code ResponseWriter} sends the responses.
  *
- * <p>{@code FrameAssembler} splits the bytes of a {@code Connection} into frames, {@code RequestDecoder} parses them, and
- * {@code RequestDispatcher} runs the request handler. {@code ResponseWriter} sends the responses in the order of the
- * requests. Nothing here interprets requests.
+ * <p>Begin with {@code RequestServer} and {@code Connection}.
  */
 package io.regent.broker.network;

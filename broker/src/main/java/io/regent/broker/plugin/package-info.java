@@ -1,2 +1,6 @@
-/** Runs the classes of others that server.properties names: reporters of metrics, policies, security providers. */
+/**
+ * This package runs the plug-ins that the configuration names: metric reporters, policies and security providers.
+ *
+ * <p>Begin with {@code MetricReporters} and {@code Policies}.
+ */
 package io.regent.broker.plugin;

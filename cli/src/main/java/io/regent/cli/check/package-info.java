@@ -1,2 +1,7 @@
-/** {@code regent check}: reads a cluster without changing it, and says what would happen if a node joined it. */
+/**
+ * This package implements {@code regent check}, which reads a cluster without changing it and reports what would happen
+ * if a node joined.
+ *
+ * <p>Begin with {@code Check}, {@code Observation} and {@code TakeoverPreview}.
+ */
 package io.regent.cli.check;

@@ -1,2 +1,6 @@
-/** Completion scripts for shells, generated from the model of the commands. */
+/**
+ * This package generates shell completion scripts from the definitions of the commands.
+ *
+ * <p>Begin with {@code CompletionCommand}.
+ */
 package io.regent.cli.completion;

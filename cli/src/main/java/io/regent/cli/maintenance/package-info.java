@@ -1,2 +1,7 @@
-/** {@code regent maintenance}: whether brokers can be stopped, and moving leaders off them and back. */
+/**
+ * This package implements {@code regent maintenance}, which checks whether brokers can be stopped, and moves their
+ * leaders away and back.
+ *
+ * <p>Begin with {@code EnterCommand}, {@code LeaveCommand} and {@code Verdict}.
+ */
 package io.regent.cli.maintenance;

@@ -1,8 +1,12 @@
 /**
- * {@code regent migrate}: converts a stopped ZooKeeper-mode cluster, so that Kafka 4 starts on its log directories.
+ * This package implements {@code regent migrate}, which converts a stopped ZooKeeper-mode cluster so that Kafka 4
+ * starts on its log directories.
  *
- * <p>{@code StoredCluster} is what ZooKeeper holds. {@code MetadataRecords} translates it for KRaft, and an {@code Export} carries the
- * result to the hosts. There, {@code NewProperties} makes the configuration and {@code NodeDirectories} writes it and the snapshot. Each
- * step first collects all its problems in a {@code StepReport}, and writes only if none is an error.
+ * <p>{@code StoredCluster} holds the data from ZooKeeper. {@code MetadataRecords} translates that data for KRaft, and
+ * an {@code Export} carries the result to the hosts. There, {@code NewProperties} derives the configuration, and
+ * {@code NodeDirectories} writes the configuration and the snapshot. Each step first collects its problems in a
+ * {@code StepReport}, and writes only if none is an error.
+ *
+ * <p>Begin with {@code ExportCommand} and {@code ApplyCommand}.
  */
 package io.regent.cli.migrate;

@@ -1,2 +1,7 @@
-/** The commands that plan moves of replicas, hand a plan to the controller and follow it. */
+/**
+ * This package implements {@code regent replicas}, which plans replica moves, submits the plan to the controller and
+ * follows its progress.
+ *
+ * <p>Begin with {@code PlanCommand}, {@code ApplyCommand} and {@code Approval}.
+ */
 package io.regent.cli.replicas;

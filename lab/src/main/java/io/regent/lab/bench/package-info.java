@@ -1,2 +1,6 @@
-/** The benchmark of ZooKeeper-mode controllers. It sees only what a controller writes to ZooKeeper and sends to brokers. */
+/**
+ * This package benchmarks ZooKeeper-mode controllers by observing what they write to ZooKeeper and send to brokers.
+ *
+ * <p>Begin with {@code ControllerCommand}, {@code TestBed} and {@code TakeoverTrial}.
+ */
 package io.regent.lab.bench;

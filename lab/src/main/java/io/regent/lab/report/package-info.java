@@ -1,2 +1,6 @@
-/** The model of a command's results, {@link io.regent.lab.report.Report}, and its renderers for text, JSON and HTML. */
+/**
+ * This package models the results of a command, and renders them as text, JSON and HTML.
+ *
+ * <p>Begin with {@code Report} and {@code Table}.
+ */
 package io.regent.lab.report;

@@ -1,2 +1,7 @@
-/** {@code regent compare traffic}: how fast brokers serve producers, consumers and groups. */
+/**
+ * This package implements {@code regent compare traffic}, which measures how fast brokers serve producers, consumers
+ * and groups.
+ *
+ * <p>Begin with {@code TrafficCommand} and {@code TrafficRound}.
+ */
 package io.regent.lab.traffic;

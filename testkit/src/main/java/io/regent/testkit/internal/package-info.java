@@ -1,2 +1,7 @@
-/** How the testkit runs its brokers. Not for users: everything here may change with each version. */
+/**
+ * This package holds the types that pass between the test's class loader and the brokers' class loader. These types are
+ * not public API and may change in any version.
+ *
+ * <p>Begin with {@code RunningCluster} and {@code ClusterPlan}.
+ */
 package io.regent.testkit.internal;

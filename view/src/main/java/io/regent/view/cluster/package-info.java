@@ -1,2 +1,6 @@
-/** The cluster as one broker sees it: now, and in its last changes. */
+/**
+ * This package tracks the cluster and its recent changes as one broker sees them, and writes them as JSON.
+ *
+ * <p>Begin with {@code ClusterJson} and {@code ClusterHistory}.
+ */
 package io.regent.view.cluster;

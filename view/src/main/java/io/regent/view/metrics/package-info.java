@@ -1,2 +1,6 @@
-/** A broker's metrics as a Prometheus server reads them. */
+/**
+ * This package writes a broker's metrics in the text format of Prometheus.
+ *
+ * <p>Begin with {@code BrokerMetricsText} and {@code BeanName}.
+ */
 package io.regent.view.metrics;

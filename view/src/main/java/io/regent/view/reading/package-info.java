@@ -1,2 +1,6 @@
-/** What only the brokers know, read from them by Kafka's requests while somebody asks: groups and their lag, logs and disks. */
+/**
+ * This package reads groups, their lag, logs and disks from the brokers on demand, and caches the results.
+ *
+ * <p>Begin with {@code ClusterReadings}, {@code Reading} and {@code BrokerCalls}.
+ */
 package io.regent.view.reading;

@@ -1,2 +1,7 @@
-/** Requests between brokers and the controller, and how handlers reach the controller of this node. */
+/**
+ * This package serves the requests between brokers and the controller, and gives other handlers access to this node's
+ * controller.
+ *
+ * <p>Begin with {@code ControlRequestHandler} and {@code LocalController}.
+ */
 package io.regent.broker.api.controller;

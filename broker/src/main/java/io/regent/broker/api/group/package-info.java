@@ -1,2 +1,6 @@
-/** Requests for consumer groups: finding the coordinator, membership, offsets, administration. */
+/**
+ * This package serves the requests of groups: coordinator lookup, membership, offsets and administration.
+ *
+ * <p>Begin with {@code GroupMembershipHandler}, {@code ModernGroupsHandler} and {@code GroupOffsetsHandler}.
+ */
 package io.regent.broker.api.group;

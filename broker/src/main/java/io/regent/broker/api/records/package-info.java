@@ -1,2 +1,6 @@
-/** Requests for records and offsets, for producer ids, and for the logs that hold the records. */
+/**
+ * This package serves the requests for records, offsets and log directories, and converts records for old consumers.
+ *
+ * <p>Begin with {@code ProduceHandler} and {@code FetchHandler}.
+ */
 package io.regent.broker.api.records;

@@ -1,2 +1,6 @@
-/** Hands each request to the handler of its api key, and sends responses that are ready later. */
+/**
+ * This package checks each request against its authorization rule, and passes it to the handler of its API key.
+ *
+ * <p>Begin with {@code ApiRouter} and {@code Rule}.
+ */
 package io.regent.broker.api.routing;

@@ -1,2 +1,6 @@
-/** Requests for ACLs and delegation tokens. */
+/**
+ * This package serves the requests for ACLs and delegation tokens.
+ *
+ * <p>Begin with {@code AclsHandler} and {@code DelegationTokensHandler}.
+ */
 package io.regent.broker.api.security;

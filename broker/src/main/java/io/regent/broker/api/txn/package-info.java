@@ -1,2 +1,6 @@
-/** Requests for transactions: of producers, of coordinators on other brokers, and of administrators. */
+/**
+ * This package serves the transaction requests of producers, other brokers and administrators.
+ *
+ * <p>Begin with {@code InitProducerIdHandler} and {@code TransactionHandler}.
+ */
 package io.regent.broker.api.txn;

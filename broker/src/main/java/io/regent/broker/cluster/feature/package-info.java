@@ -1,2 +1,6 @@
-/** Follows {@code /feature}, and enables and disables features. Begin with {@code ClusterFeatureGate} and {@code FeatureUpdater}. */
+/**
+ * This package watches {@code /feature}, and enables and disables features.
+ *
+ * <p>Begin with {@code ClusterFeatureGate} and {@code FeatureUpdater}.
+ */
 package io.regent.broker.cluster.feature;

@@ -1,2 +1,6 @@
-/** What this node shows of itself and its cluster to the admin endpoint. Begin with {@code BrokerInsight}. */
+/**
+ * This package provides the admin endpoint with data about this node and its cluster.
+ *
+ * <p>Begin with {@code BrokerInsight} and {@code AdminEndpoint}.
+ */
 package io.regent.broker.cluster.insight;

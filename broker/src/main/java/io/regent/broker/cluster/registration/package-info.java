@@ -1,2 +1,6 @@
-/** This node's id and addresses, and their registration in ZooKeeper. Begin with {@code NodeRegistration}. */
+/**
+ * This package determines this node's id and addresses, and registers them in ZooKeeper.
+ *
+ * <p>Begin with {@code NodeRegistration} and {@code BrokerIdentity}.
+ */
 package io.regent.broker.cluster.registration;

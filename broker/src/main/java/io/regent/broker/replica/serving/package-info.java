@@ -1,2 +1,7 @@
-/** Serves clients' requests for records and offsets, and the requests that wait. */
+/**
+ * This package carries out appends, fetches, offset queries and record deletions on the replicas, including those that
+ * have to wait.
+ *
+ * <p>Begin with {@code Appends} and {@code FetchSet}.
+ */
 package io.regent.broker.replica.serving;

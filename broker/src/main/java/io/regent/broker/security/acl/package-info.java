@@ -1,2 +1,6 @@
-/** The broker's authorizer: the built-in one over Kafka's ACL znodes, others by class name, and the audit of denials. */
+/**
+ * This package starts the broker's authorizer and audits its denials. The built-in authorizer uses Kafka's ACL znodes.
+ *
+ * <p>Begin with {@code Authorizers} and {@code AclTable}.
+ */
 package io.regent.broker.security.acl;

@@ -1,2 +1,6 @@
-/** Key stores and trust stores, and the TLS engines made from them. */
+/**
+ * This package loads, checks and renews key stores and trust stores, and creates TLS engines from them.
+ *
+ * <p>Begin with {@code TlsContext} and {@code CertificateChecks}.
+ */
 package io.regent.broker.security.tls;

@@ -1,2 +1,6 @@
-/** Delegation tokens (KIP-48): their lifetimes, their znodes, and the credentials with which they log in. */
+/**
+ * This package creates, renews and expires delegation tokens (KIP-48), and provides their login credentials.
+ *
+ * <p>Begin with {@code DelegationTokens}.
+ */
 package io.regent.broker.security.token;

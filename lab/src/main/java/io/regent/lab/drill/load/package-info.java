@@ -1,2 +1,6 @@
-/** The records that a drill writes and reads, and the check that none is lost. */
+/**
+ * This package writes and reads a drill's records, and compares the acknowledged records with the log.
+ *
+ * <p>Begin with {@code LoadGenerator}, {@code PartitionLedger} and {@code Verifier}.
+ */
 package io.regent.lab.drill.load;

@@ -1,2 +1,6 @@
-/** What a drill sees of a cluster from outside: its metadata, its controller, and closed connections. */
+/**
+ * This package watches a cluster's metadata, controller and connections from outside during a drill.
+ *
+ * <p>Begin with {@code ClusterObserver}.
+ */
 package io.regent.lab.drill.observe;

@@ -1,2 +1,7 @@
-/** A drill's transactional load: orders are read from one topic, and carried out as transfers between the partitions of another. */
+/**
+ * This package runs and audits a drill's transactional load. Workers read orders from one topic, and book them as
+ * transfers between the partitions of a second topic.
+ *
+ * <p>Begin with {@code TransferWorker} and {@code TransferAudit}.
+ */
 package io.regent.lab.drill.transfer;

@@ -1,2 +1,7 @@
-/** {@code regent compare traffic --workload}: what requests cost the brokers, under a load that is too cheap to be the limit. */
+/**
+ * This package implements {@code regent compare traffic --workload}, which measures what requests cost the brokers. Its
+ * load generator is cheap enough not to be the bottleneck.
+ *
+ * <p>Begin with {@code Workload}, {@code Driver} and {@code FloorServer}.
+ */
 package io.regent.lab.traffic.workload;

@@ -1,2 +1,6 @@
-/** One log directory: its identity, its checkpoint files, its failure. */
+/**
+ * This package manages the log directories: their locks, identities, checkpoint files and clean-shutdown markers.
+ *
+ * <p>Begin with {@code LogDirectories} and {@code LogDirectory}.
+ */
 package io.regent.broker.log.directory;

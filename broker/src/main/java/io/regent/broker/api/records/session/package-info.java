@@ -1,2 +1,6 @@
-/** Incremental fetch sessions (KIP-227): what a client fetches, and what it was last sent. */
+/**
+ * This package keeps the incremental fetch sessions (KIP-227), and matches each Fetch request to its session.
+ *
+ * <p>Begin with {@code FetchSessions} and {@code FetchContext}.
+ */
 package io.regent.broker.api.records.session;
